@@ -5,7 +5,7 @@ find_package(OpenSSL REQUIRED)
 # From the command line to a checked configuration with its plugins; chronikctl reads logs with it.
 chronik_library(chronik_setup SOURCES machine.cc resources.cc setup.cc PUBLIC chronik_host chronik_config PRIVATE chronik_security)
 # identity.json and owner.json, which chronikctl uses too.
-chronik_library(chronik_identity SOURCES identity.cc old_copy.cc store_owner.cc PUBLIC chronik_base PRIVATE jsoncpp_lib)
+chronik_library(chronik_identity SOURCES identity.cc old_copy.cc sealed_json.cc store_owner.cc PUBLIC chronik_base PRIVATE jsoncpp_lib)
 chronik_executable(chronikd
   SOURCES apply_file.cc check_files.cc check_plugins.cc client_security.cc credential_files.cc data_directory.cc glog_sink.cc heartbeat.cc
           host_lookup.cc main.cc named_listeners.cc node.cc node_archive.cc node_clients.cc node_cluster.cc node_discovery.cc node_health.cc

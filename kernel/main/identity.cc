@@ -12,7 +12,9 @@
 #include <sstream>
 #include <string>
 #include <system_error>
+#include "kernel/base/log.h"
 #include "kernel/base/start_errors.h"
+#include "kernel/main/sealed_json.h"
 
 namespace chronik::main {
 namespace {
@@ -133,7 +135,10 @@ Result<Identity> ReadIdentity(const fs::path& data_dir) {
                                          std::to_string(::geteuid()) + " " + fs::absolute(data_dir).string()};
   }
   if (!in) return Failed(path, "cannot be read");
-  return Parse(path, text.str());
+  const std::optional<std::string> corrected = WithoutFlippedBit(text.str());
+  if (corrected)
+    CHRONIK_LOG(kWarn) << path.string() << " has a flipped bit, which its checksum corrects; check the disk";
+  return Parse(path, corrected.value_or(text.str()));
 }
 
 Result<Identity> ReadOrMakeIdentity(const fs::path& data_dir, NodeId node, uint64_t fresh_incarnation) {
@@ -186,7 +191,8 @@ Status WriteIdentity(const fs::path& data_dir, const Identity& identity) {
   if (identity.life.sink_epoch != 0) root["sink_epoch"] = static_cast<Json::UInt64>(identity.life.sink_epoch);
   if (!identity.log_store.empty()) root["log_store"] = identity.log_store;
   if (identity.retired) root["retired"] = true;
-  return WriteDurably(data_dir / "identity.json", Json::writeString(Json::StreamWriterBuilder(), root) + "\n");
+  root[kChecksumKey] = kBlankChecksum;
+  return WriteDurably(data_dir / "identity.json", Seal(Json::writeString(Json::StreamWriterBuilder(), root) + "\n"));
 }
 
 }  // namespace chronik::main

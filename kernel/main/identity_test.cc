@@ -42,6 +42,21 @@ TEST_F(IdentityTest, IsDrawnOnceAndKept) {
   EXPECT_FALSE(std::filesystem::exists(directory_ / "identity.json.new"));
 }
 
+TEST_F(IdentityTest, AnyFlippedBitIsCorrected) {
+  const auto made = ReadOrMakeIdentity(directory_, NodeId(2), 77);
+  ASSERT_TRUE(made.ok()) << made.error();
+  std::ifstream in(directory_ / "identity.json");
+  const std::string sound{std::istreambuf_iterator<char>(in), {}};
+  for (size_t bit = 0; bit < 8 * sound.size(); ++bit) {
+    std::string damaged = sound;
+    damaged[bit / 8] = static_cast<char>(damaged[bit / 8] ^ (1 << (bit % 8)));
+    Write(damaged);
+    const auto read = ReadOrMakeIdentity(directory_, NodeId(2), 99);
+    ASSERT_TRUE(read.ok()) << "bit " << bit << ": " << read.error();
+    ASSERT_EQ(read->life, made->life) << "bit " << bit;
+  }
+}
+
 TEST_F(IdentityTest, WhichLifeOfTheNodeItIsIsKept) {
   ASSERT_TRUE(ReadOrMakeIdentity(directory_, NodeId(2), 77).ok());
   for (const model::Life& life :
