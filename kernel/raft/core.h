@@ -90,6 +90,7 @@ class RaftGroup::Impl {
   void LeaveRole();
   void AdoptTerm(Term term, ReplicaId vote);
   void ResetElectionTimer();
+  void AllowForSlowDisks(uint32_t write_ticks);
   uint32_t Random(uint32_t bound);
 
   // --- replication.cc
@@ -192,6 +193,8 @@ class RaftGroup::Impl {
   uint32_t write_elapsed_ = 0;  // ticks since storage completed something, of what is under way
   uint32_t priority_;
   uint8_t hint_retries_ = 0;        // pre-votes that follow soon, since the connection to the leader broke
+  uint8_t candidacies_ = 0;         // since a leader was known
+  uint64_t vote_sequence_ = 0;      // the Persist that has the present vote; 0: there is none
   uint64_t own_vote_sequence_ = 0;  // candidate: its own vote counts once this is done; 0: it has been counted
   std::vector<Vote> votes_;
   std::optional<EntryId> floor_;  // no log behind it gets this replica's vote; empty while it is awaited

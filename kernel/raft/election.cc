@@ -22,6 +22,12 @@ constexpr uint32_t kStallTimeouts = 4;
 constexpr uint32_t kHintTicks = 3;
 constexpr uint8_t kHintRetries = 3;
 
+// A write is slow enough to matter for an election from so many ticks on.
+constexpr uint32_t kSlowWriteTicks = 3;
+// So many candidacies in a row may fail by chance. After that the voters are taken for slow, and get more time.
+constexpr uint8_t kCandidaciesByChance = 2;
+constexpr uint8_t kCandidaciesCounted = 10;
+
 }  // namespace
 
 // SplitMix64 (Steele, Lea, Flood, 2014): any seed will do, 0 too.
@@ -41,6 +47,13 @@ void Impl::ResetElectionTimer() {
   }
   election_timeout_ =
       options_.election_ticks + Random(options_.election_ticks) + priority_ * (options_.election_ticks / 2);
+}
+
+// A voter has written its term or its vote. The others need as long for theirs, once or twice, and the random part
+// has to exceed a write, or all would become candidates before they hear of each other.
+void Impl::AllowForSlowDisks(uint32_t write_ticks) {
+  if (leader_ != ReplicaId{} || write_ticks < kSlowWriteTicks) return;
+  election_timeout_ = std::max(election_timeout_, election_elapsed_ + (2 * write_ticks) + Random(4 * write_ticks));
 }
 
 bool Impl::Alone() const {
@@ -73,6 +86,8 @@ void Impl::OnTick(uint32_t count) {
     }
     ++election_elapsed_;
     if (election_elapsed_ < election_timeout_) continue;
+    // Nobody has heard of a vote that is still being written.
+    if (leader_ == ReplicaId{} && done_sequence_ < vote_sequence_ && !Stalled()) continue;
     leader_ = ReplicaId{};
     if (CanCampaign()) {
       StartPreVote();
@@ -182,6 +197,9 @@ void Impl::StartElection(bool transfer) {
   role_ = Role::kCandidate;
   leader_ = ReplicaId{};
   ResetElectionTimer();
+  if (candidacies_ < kCandidaciesCounted) ++candidacies_;
+  if (candidacies_ > kCandidaciesByChance)
+    election_timeout_ += (candidacies_ - kCandidaciesByChance) * options_.election_ticks / 2;
   own_vote_sequence_ = last_sequence_;
   RequestVotes(transfer);
 }
@@ -265,6 +283,7 @@ void Impl::AdoptTerm(Term term, ReplicaId vote) {
   hard_.vote = vote;
   hard_state_dirty_ = true;
   OpenPersist();
+  vote_sequence_ = vote != ReplicaId{} ? last_sequence_ : 0;
 }
 
 void Impl::BecomeFollower(Term term, ReplicaId leader) {
@@ -274,7 +293,7 @@ void Impl::BecomeFollower(Term term, ReplicaId leader) {
   if (term > hard_.term) AdoptTerm(term, ReplicaId{});
   role_ = Role::kFollower;
   leader_ = leader;
-  if (leader != ReplicaId{}) hint_retries_ = 0;
+  if (leader != ReplicaId{}) hint_retries_ = candidacies_ = 0;
   ResetElectionTimer();
 }
 
@@ -282,7 +301,7 @@ void Impl::BecomeLeader() {
   LeaveRole();
   role_ = Role::kLeader;
   leader_ = options_.self;
-  hint_retries_ = 0;
+  hint_retries_ = candidacies_ = 0;
   election_elapsed_ = 0;
   heartbeat_elapsed_ = 0;
   read_round_ = 0;

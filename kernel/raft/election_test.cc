@@ -237,6 +237,18 @@ TEST(Election, ALostConnectionRarelyCostsAnElectionTimeout) {
   EXPECT_LE(slow, 2);
 }
 
+TEST(Election, EndsWhenEveryWriteTakesLongerThanTheElectionTimeout) {
+  for (uint64_t seed = 1; seed <= 100; ++seed) {
+    TestCluster cluster(3, 0, seed);
+    const uint64_t leader = cluster.ElectLeader();
+    cluster.Advance(5 * TestCluster::kUnitsPerTick);
+    cluster.faults.min_write_delay = 15 * TestCluster::kUnitsPerTick;
+    cluster.Crash(leader);
+    EXPECT_TRUE(cluster.RunUntil([&] { return cluster.Leader().has_value(); }, 600 * TestCluster::kUnitsPerTick))
+        << "seed " << seed;
+  }
+}
+
 TEST(Election, ALostConnectionToALivingLeaderChangesNothing) {
   TestCluster cluster(3, 0, 5);
   const uint64_t leader = cluster.ElectLeader();

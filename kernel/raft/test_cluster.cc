@@ -224,7 +224,8 @@ void TestCluster::Drain(uint64_t id, Output& out) {
   for (Persist& persist : out.persist) {
     n.memory.Apply(persist);
     const uint64_t after = n.writes.empty() ? 0 : n.writes.back().due;
-    n.writes.push_back({std::max(after, now_ + 1 + Random(faults.max_write_delay)), std::move(persist)});
+    n.writes.push_back(
+        {std::max(after, now_ + faults.min_write_delay + Random(faults.max_write_delay)), std::move(persist)});
   }
   std::vector<EntriesSent> reads;
   for (Message& message : out.messages) {

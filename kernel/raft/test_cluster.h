@@ -78,6 +78,7 @@ class TestCluster {
     uint64_t max_message_delay = 1;
     uint64_t max_write_delay = 1;
     uint64_t max_pull_delay = 1;
+    uint64_t min_write_delay = 1;  // max_write_delay comes on top
   };
 
   // `spare` nodes run without belonging to the group.
