@@ -257,7 +257,7 @@ chr_status TestLogStore::Answer(const Group& group, const chr_log_read& what, ch
   for (size_t i = 0; i < slice.count; ++i) {
     if (!group.entries[slice.entries[i].index - group.first_index].damaged) continue;
     slice.owner->release(slice.owner);
-    return CHR_E_CORRUPT;
+    return damage_status_;
   }
   *out = slice;
   return CHR_OK;

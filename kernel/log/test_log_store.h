@@ -39,6 +39,8 @@ class TestLogStore {
   void FailRewritesWith(chr_status status) { rewrite_failure_ = status; }
   // At rest: reads that cover the entry fail.
   void Damage(uint64_t group, uint64_t index);
+  // How such a read fails: CHR_E_IO for a bad sector.
+  void ReportDamageAs(chr_status status) { damage_status_ = status; }
   // What leads from offsets to entries, or no more: reads by offset fail, all entries are sound.
   void DamageOffsets(uint64_t group, bool damaged) { groups_.at(group).offsets_damaged = damaged; }
   // Likewise: it is there, and cannot be read; or it is gone.
@@ -116,6 +118,7 @@ class TestLogStore {
   chr_status failure_ = CHR_OK;
   chr_status entry_failure_ = CHR_OK;
   chr_status client_failure_ = CHR_OK;
+  chr_status damage_status_ = CHR_E_CORRUPT;
   chr_status read_failure_ = CHR_OK;
   chr_status rewrite_failure_ = CHR_OK;
   bool reads_pend_ = false;

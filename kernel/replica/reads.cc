@@ -50,13 +50,14 @@ LogIndex Replica::Readable() const {
   return raft_ ? std::min(applied_.index, raft_->commit_index()) : log_begin_.index;
 }
 
-// What is damaged fails the whole read: then ever less is read, at last the first entry alone, so that all but the
-// damaged one are served.
+// What is damaged or unreadable fails the whole read: then ever less is read, at last the first entry alone, so that
+// all but the damaged one are served.
 void Replica::ReadStore(log::ReadRequest request, log::ReadCallback done) {
   store_.Read(options_.shard, handle_, request,
               [this, request, done = std::move(done)](Result<std::vector<Entry>> entries) mutable {
                 const bool damaged = !entries.ok() && entries.error().code == ErrorCode::kCorrupt;
-                if (damaged && request.max_entries != 1) {
+                const bool unreadable = !entries.ok() && entries.error().code == ErrorCode::kStorage;
+                if ((damaged || unreadable) && request.max_entries != 1) {
                   request.max_bytes /= 16;
                   if (request.max_bytes < 1000) request.max_entries = 1;
                   return ReadStore(request, std::move(done));

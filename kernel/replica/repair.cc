@@ -16,10 +16,11 @@ using log::Entry;
 constexpr size_t kDamagedMax = 1000;     // entries that are found before they are asked for
 constexpr uint32_t kAskAgainTicks = 10;  // and to read again
 constexpr uint32_t kAskAgainTicksMax = 1000;
-constexpr uint32_t kAskAllTicks = 20;    // by one that waits to start, as the others may need its vote
-constexpr uint32_t kSilentTicks = 200;   // whoever sends a snapshot and says nothing for so long is given up
-constexpr uint32_t kHopefulRounds = 60;  // so many times all are asked before an operator is
-constexpr uint32_t kAloneTimeouts = 10;  // of elections, for which a replica that knows no other waits for one
+constexpr uint32_t kTriesOfABadBlock = 3;  // a read that fails so often in a row will not pass by itself
+constexpr uint32_t kAskAllTicks = 20;      // by one that waits to start, as the others may need its vote
+constexpr uint32_t kSilentTicks = 200;     // whoever sends a snapshot and says nothing for so long is given up
+constexpr uint32_t kHopefulRounds = 60;    // so many times all are asked before an operator is
+constexpr uint32_t kAloneTimeouts = 10;    // of elections, for which a replica that knows no other waits for one
 
 Error DamagedIndex() {
   return {ErrorCode::kCorrupt, "the index of its log is damaged, and this replica has to be replaced"};
@@ -43,7 +44,7 @@ void Repair::OnSnapshotProgress() { ticks_to_ask_ = kSilentTicks; }
 
 // `read`, for one entry, found it damaged.
 void Repair::OnDamage(const log::ReadRequest& read, const Error& error) {
-  if (!damaged()) {
+  if (!damaged() || (error.code == ErrorCode::kStorage && damaged_.empty())) {
     const char* const next = !replica_.can_rewrite() ? "its log store cannot repair it: this replica has to be replaced"
                              : replica_.Alone()      ? "there is no other replica that could have it"
                                                      : "it will come from another replica";
@@ -71,6 +72,12 @@ void Repair::OnUnreadable(const log::ReadRequest& read, const Error& error) {
   host_.Reschedule();
 }
 
+// A disk answers for a bad sector with an error, and so do btrfs and ZFS for a wrong checksum.
+bool Repair::IsDamage(const Error& error) const {
+  const bool bad_block = failed_tries_ >= kTriesOfABadBlock && replica_.can_rewrite() && !replica_.Alone();
+  return error.code == ErrorCode::kCorrupt || (error.code == ErrorCode::kStorage && bad_block);
+}
+
 void Repair::TryUnreadable() {
   ticks_to_try_ = kAskAgainTicksMax;
   host_.ReadAsIs(*unreadable_, [this](const Result<std::vector<Entry>>& entries) {
@@ -79,7 +86,11 @@ void Repair::TryUnreadable() {
     if (code == ErrorCode::kOffsetOutOfRange) {
       CHRONIK_LOG(kInfo) << "group " << options_.group << ": its log can be read again";
       unreadable_.reset();
-    } else if (code == ErrorCode::kCorrupt) {  // by now it may be an entry that can be repaired
+      failed_tries_ = 0;
+      return;
+    }
+    if (code == ErrorCode::kStorage) ++failed_tries_;
+    if (IsDamage(entries.error())) {  // by now it may be an entry that can be repaired
       ticks_to_try_ = kAskAgainTicksMax;
       OnDamage(*unreadable_, entries.error());
     }
@@ -123,8 +134,8 @@ void Repair::ReadForDamage(const log::ReadRequest& read, UniqueFunction<void(boo
     finding_damage_ = false;
     return;
   }
-  host_.ReadAsIs(read, [done = std::move(done)](const Result<std::vector<Entry>>& entries) mutable {
-    done(!entries.ok() && entries.error().code == ErrorCode::kCorrupt);
+  host_.ReadAsIs(read, [this, done = std::move(done)](const Result<std::vector<Entry>>& entries) mutable {
+    done(!entries.ok() && IsDamage(entries.error()));
   });
 }
 
@@ -207,6 +218,7 @@ void Repair::OnRepaired(ReplicaId from, LogIndex first, LogIndex last, const Sta
                      << " were damaged and are repaired with those of node " << from;
   damaged_.erase(damaged_.lower_bound(first), damaged_.upper_bound(last));
   asked_for_repair_ = ticks_to_ask_ = 0;
+  if (beyond_repair_.empty()) ticks_to_try_ = std::min(ticks_to_try_, kAskAgainTicks);
   AskForDamaged();
   host_.OnRepaired();
 }

@@ -62,6 +62,7 @@ class Repair {
 
  private:
   void TryUnreadable();
+  bool IsDamage(const Error& error) const;
   void FindDamaged(log::ReadRequest read, LogIndex sound);
   void FindEndOfDamage(LogIndex next);
   void ReadForDamage(const log::ReadRequest& read, UniqueFunction<void(bool damaged)> done);
@@ -76,6 +77,7 @@ class Repair {
   std::set<LogIndex> damaged_;                  // entries that the disk damaged, as far as they were found
   std::set<LogIndex> beyond_repair_;            // of them: the store cannot take their copies
   std::optional<log::ReadRequest> unreadable_;  // this fails without being damaged
+  uint32_t failed_tries_ = 0;                   // of it, in a row
   uint32_t ticks_to_try_ = 0;                   // again
   bool finding_damage_ = false;                 // more of them
   bool repairing_ = false;                      // what a peer sent is being written
