@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "kernel/base/wire.h"
 #include "kernel/records/compaction.h"
@@ -40,7 +41,13 @@ double CompactionProgress::Urgency(const metadata::TopicSettings& settings, uint
   return ratio > settings.min_cleanable_dirty_ratio ? ratio : 0;
 }
 
-// One wait runs at a time, so a marker stays for up to twice delete.retention.ms.
+void CompactionProgress::SetCleared(bool is_cleared) {
+  if (std::exchange(cleared, is_cleared) || !is_cleared) return;
+  markers.reset();
+  markers_expired = {};
+}
+
+// One wait runs at a time, so a marker or a tombstone stays for up to twice delete.retention.ms.
 void CompactionProgress::ExpireMarkers(const metadata::TopicSettings& settings, WallTime now) {
   using std::chrono::milliseconds;
   const WallTime due = now + std::min<milliseconds>(milliseconds(settings.delete_retention_ms), records::kForEver);
@@ -48,7 +55,7 @@ void CompactionProgress::ExpireMarkers(const metadata::TopicSettings& settings, 
     markers_expired = markers->index;
     markers.reset();
   }
-  if (cleared && markers_expired < compacted && (!markers || due < markers->due)) markers = {due, compacted};
+  if (markers_expired < compacted && (!markers || due < markers->due)) markers = {due, compacted};
 }
 
 bool CompactionProgress::HasLeftoversToMerge(uint64_t log_bytes, uint64_t producers_now) const {

@@ -26,7 +26,7 @@ struct CompactionProgress {
   std::optional<WallTime> dirty_since;  // when the first of them came; none: not looked up yet
   std::optional<Expiry> tombstones;     // the batch whose tombstones may go first
   std::optional<Expiry> markers;        // the next value of markers_expired
-  LogIndex markers_expired;             // the markers before this entry have waited for delete.retention.ms
+  LogIndex markers_expired;             // what is before this entry was compacted delete.retention.ms ago
   Leftovers leftovers;
   uint64_t producers = 0;  // that were known when the leftovers were counted
   friend bool operator==(const CompactionProgress&, const CompactionProgress&) = default;
@@ -34,6 +34,8 @@ struct CompactionProgress {
   uint64_t DirtyBytes(uint64_t log_bytes) const { return compacted != LogIndex{} ? dirty_bytes : log_bytes; }
   // 0 if the new records can wait. Else Kafka's dirty ratio, or more than 2 once max.compaction.lag.ms is over.
   double Urgency(const metadata::TopicSettings& settings, uint64_t log_bytes, WallTime now) const;
+  // The markers wait anew once their batches have lost their flags.
+  void SetCleared(bool is_cleared);
   void ExpireMarkers(const metadata::TopicSettings& settings, WallTime now);
   // Whether enough leftovers can go to pay for a pass of their own. Fewer go with the next one.
   bool HasLeftoversToMerge(uint64_t log_bytes, uint64_t producers_now) const;

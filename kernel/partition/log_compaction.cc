@@ -91,12 +91,16 @@ void LogCompaction::FindOldest() {
 
 // A store that cannot compact keeps each tombstone with the values that it deletes, so it only needs to have it. The
 // tier is never compacted.
+//
+// A consumer may have read a value here just before a pass took it out, and has delete.retention.ms to reach its
+// tombstone. That time began long ago if the tombstone came from another replica, so a pass counts only after it.
 replica::CompactionStatus LogCompaction::OwnStatus() const {
   LogIndex compacted =
       replica_.can_rewrite() ? progress_.compacted : std::min(replica_.applied().index, replica_.durable_index()) + 1;
   if (replica_.damaged() || (archive_.holds_tombstones() && !CHRONIK_MUTANT(tombstones_forget_the_tier)))
     compacted = {};
-  return {compacted,
+  const bool waits = replica_.can_rewrite() && !replica_.Alone() && !CHRONIK_MUTANT(tombstones_forget_readers);
+  return {waits ? std::min(compacted, progress_.markers_expired) : compacted,
           {},
           Crc32c(raft::EncodeConfiguration(replica_.raft()->configuration())),
           std::min(compacted, settled_)};
@@ -388,7 +392,7 @@ void LogCompaction::Advance(const Pass& pass) {
   }
   if (!pass.gaps) return;
   producers_.TrimTransactions(pass.gaps->decided_before());
-  progress_.cleared = pass.clears;
+  progress_.SetCleared(pass.clears);
   progress_.tombstones = pass.tombstones;
   progress_.leftovers = pass.gaps->leftovers();
   progress_.producers = producers_.committed_producers();
