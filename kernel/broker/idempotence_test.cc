@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: whoever leads, a retry of an idempotent producer is not appended again and nothing overtakes what it follows.
 // Method: whole brokers over stores and a network to order, on a virtual clock.
+#include "kernel/base/wire.h"
 #include "kernel/broker/test_cluster.h"
+#include "kernel/controller/controller.h"
 
 namespace chronik::broker {
 namespace {
@@ -68,6 +70,36 @@ TEST_F(ClusterTest, AProducerGoesOnInATopicThatWasCreatedAgainOnceItRetriesItsOl
   for (const int32_t sequence : {40, 41, 42})
     EXPECT_EQ(produce(sequence).error.value_or(Error{}).code, ErrorCode::kNotLeader);
   for (const int32_t sequence : {40, 41, 42}) EXPECT_EQ(produce(sequence).base_offset, Offset(sequence - 40));
+}
+
+// The log is as a rebuilt replica gets it: the producer's first batch is live, and its next two have become a gap.
+TEST_F(ClusterTest, AProducerGoesOnAfterAGapThatMayHaveHadItsLastBatches) {
+  StartAll();
+  const model::PartitionRef ref = CreateOn("t", {NodeId(1), NodeId(2), NodeId(3)});
+  const auto produce = [&](int64_t producer, int32_t sequence) {
+    records::BatchOptions options;
+    options.producer_id = ProducerId(producer);
+    options.producer_epoch = 0;
+    options.base_sequence = sequence;
+    return Produce(1, ref, "value", seconds(30), options).error.value_or(Error{}).code;
+  };
+  const ErrorCode none = Error{}.code;
+  for (const int64_t producer : {7, 8}) ASSERT_EQ(produce(producer, 0), none);
+  WireWriter forgotten;
+  forgotten.Put(ProducerId(7));
+  replica::Proposal gap;
+  gap.kind = raft::EntryKind::kGap;
+  gap.offset_count = 2;
+  gap.body = Bytes::Copy(forgotten.bytes());
+  replica::Replica& leader = At(1).controller().context().shards.of(ref.group).Find(ref.group)->replica();
+  ASSERT_TRUE(leader.Propose(std::move(gap), replica::WaitFor::kCommitted, [](const Status&) {}).ok());
+  Until([&] { return leader.high_watermark() == Offset(4); });
+
+  for (const int64_t producer : {7, 8}) EXPECT_EQ(produce(producer, 3), ErrorCode::kNotLeader);
+  EXPECT_EQ(produce(7, 3), none);
+  EXPECT_EQ(produce(7, 4), none);
+  threads_.Advance(partition::OpenGaps::kPatience);
+  EXPECT_EQ(produce(8, 3), ErrorCode::kOutOfOrderSequence) << "it was not forgotten";
 }
 
 // librdkafka takes an error of sequence for final if the refused one had been sent before, to a leader that was lost.

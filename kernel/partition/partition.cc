@@ -94,7 +94,10 @@ void Partition::OnSnapshotInstalled(uint64_t bytes, Duration took) {
   compaction_.StartOver();
 }
 
-Bytes Partition::EncodeCheckpoint() const { return PrependRetentionState(context_.retention, context_.state.Encode()); }
+Bytes Partition::EncodeCheckpoint() const {
+  const bool all_can_read = replica_.store().cluster_version() >= metadata::kSegmentsVersion;
+  return PrependRetentionState(context_.retention, context_.state.Encode(), all_can_read);
+}
 
 Status Partition::RestoreCheckpoint(ByteView checkpoint) {
   auto retention = TakeRetentionState(checkpoint);

@@ -208,6 +208,8 @@ bool PartitionWriter::AnswerKnown(const records::BatchInfo& info, model::Acks ac
   if (CHRONIK_MUTANT(unknown_producers_begin_anywhere) && !producers().Knows(info.producer_id)) return false;
   auto check = producers().Check(info.producer_id, info.producer_epoch, info.base_sequence, info.last_sequence,
                                  info.transactional);
+  if (!check.ok() && check.error().code == ErrorCode::kOutOfOrderSequence && MayHaveLaterBatches(info.producer_id))
+    check = Error{ErrorCode::kUnknownProducer, check.error().message};
   const bool fits = check.ok() || (check.error().code != ErrorCode::kOutOfOrderSequence &&
                                    check.error().code != ErrorCode::kUnknownProducer);
   const SequenceGap gap = fits && producers().Knows(info.producer_id) ? SequenceGap::kNone : RefusedBefore(info);
@@ -240,6 +242,12 @@ bool PartitionWriter::AnswerKnown(const records::BatchInfo& info, model::Acks ac
   AnswerWhenCommitted(check->base_offset, CHRONIK_MUTANT(retry_skips_min_insync_replicas) ? model::Acks::kLeader : acks,
                       std::move(done));
   return true;
+}
+
+// A replica that was filled from a compacted log has the live batches of an expired producer, but not its last ones.
+bool PartitionWriter::MayHaveLaterBatches(ProducerId producer) const {
+  return producers().Knows(producer) && producer <= producers().newest_forgotten() &&
+         producers().NewestOffsetOf(producer) < context_.retention.forgotten_before;
 }
 
 // While the gap may close, both are to be sent again: at an error of sequence librdkafka gives up for good if it had

@@ -82,6 +82,7 @@ class PartitionWriter {
   bool AnswerIfStored(ClientBatch& batch);
   void RefuseContents(ClientBatch& batch, WriteRule::Verdict verdict);
   bool AnswerKnown(const records::BatchInfo& info, model::Acks acks, Callback<model::ProduceOutcome>& done);
+  bool MayHaveLaterBatches(ProducerId producer) const;
   SequenceGap RefusedBefore(const records::BatchInfo& info) const;
   bool MayHaveOvertaken(const records::BatchInfo& info);
   void RefuseSequence(Error error, Callback<model::ProduceOutcome> done);

@@ -10,6 +10,7 @@
 
 #include "kernel/base/log.h"
 #include "kernel/base/mutation.h"
+#include "kernel/partition/gap_planner.h"
 #include "kernel/partition/log_start.h"
 
 namespace chronik::partition {
@@ -88,6 +89,8 @@ void Retention::MoveLogStart(Offset to, log::DoneCallback done) {
 void Retention::OnApplied(const log::Entry& entry) {
   Segments& segments = context_.retention.segments;
   if (KeepsState() || !segments.empty()) segments.Add(entry, context_.settings);
+  if (entry.meta.is_gap() && ForgottenIn(entry) != records::kNoProducerId)
+    context_.retention.forgotten_before = entry.meta.next_offset();
   expiry_.OnApplied(entry);
 }
 
