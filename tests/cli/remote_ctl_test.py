@@ -17,8 +17,8 @@ from cluster_nodes import SteadyCluster
 from differential.wire import frame_request
 from secure_nodes import SecureNode
 
-LOCAL = {"log dump", "log verify", "archive list", "archive verify", "archive set-aside", "cluster rejoin", "plugin inspect",
-         "profile list"}
+LOCAL = {"log dump", "log verify", "log salvage", "archive list", "archive verify", "archive set-aside", "cluster rejoin",
+         "plugin inspect", "profile list"}
 READS = ["cluster status", "cluster health", "cluster members", "cluster upgrade status", "partitions list", "balance status",
          "balance plan", "balance explain t 0", "archive status", "topic stats", "user list", "acl list", "support-bundle",
          "client list", "client connections", "event list", "validator list", "policy status"]

@@ -386,6 +386,12 @@ void AddLog(CLI::App* app, const LinePtr& line) {
                    "exit code 11 if something is damaged",
                    line, [](Line& l) { return LogVerify(l.globals, l.dump.log); });
   AddSelector(verify, &line->dump.log);
+  CLI::App* salvage = LocalCommand(
+      log, "salvage", "Gives up the damaged entries of a partition without another replica, so that the rest is served",
+      line, [](Line& l) { return LogSalvage(l.globals, l.dump.log, l.recover.accept_loss); });
+  salvage->add_option("--topic", line->dump.log.topic, "The topic")->required()->type_name("NAME");
+  salvage->add_option("--partition", line->dump.log.partition, "Its partition")->required()->type_name("N");
+  salvage->add_flag("--accept-loss", line->recover.accept_loss, "Without it, the command only says what would be lost");
 }
 
 }  // namespace

@@ -27,5 +27,6 @@ struct DumpOptions {
 // Text: a line for each entry; JSON: an object a line.
 int LogDump(const Globals& globals, const DumpOptions& options);
 int LogVerify(const Globals& globals, const LogSelector& selector);
+int LogSalvage(const Globals& globals, const LogSelector& selector, bool accept_loss);
 
 }  // namespace chronik::ctl

@@ -188,6 +188,18 @@ void OfflineStore::KeepLogsForNextLife() {
   if (const Status status = written.get_future().get(); !status.ok()) Throw(status.error());
 }
 
+void OfflineStore::Rewrite(std::vector<log::Entry> entries, metadata::ClusterVersion version) {
+  if (!store_problem().empty()) throw Failure(kFailed, store_problem());
+  if (!impl_->store->has_gaps()) throw Failure(kFailed, "this log store cannot replace entries with gaps");
+  impl_->store->SetClusterVersion(version);
+  std::promise<Status> written;
+  impl_->lane.Post([&] {
+    impl_->store->Rewrite(ShardId(0), impl_->opened->handle, std::move(entries),
+                          [&](const Status& status) { written.set_value(status); });
+  });
+  if (const Status status = written.get_future().get(); !status.ok()) Throw(status.error());
+}
+
 void OfflineStore::SkipTerms(GroupId group, uint64_t terms) {
   const auto opened = Open(group);
   if (!opened.ok()) return opened.error().code == ErrorCode::kNotFound ? void() : Throw(opened.error());

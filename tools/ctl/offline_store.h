@@ -39,6 +39,9 @@ class OfflineStore {
   // Entries of the open group from `from` on, in order, until the end or until `visit` says no more (false).
   Status ForEach(LogIndex from, const std::function<bool(const log::Entry&)>& visit);
 
+  // Replaces entries of the open group, in the formats of that cluster version.
+  void Rewrite(std::vector<log::Entry> entries, metadata::ClusterVersion version);
+
   // The metadata as far as this node's log of it goes, also where that is not known to be committed. Without a
   // metadata group: empty.
   Result<metadata::ImagePtr> ReadMetadata();

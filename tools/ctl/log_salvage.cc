@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+// `chronikctl log salvage`: gives up the damaged entries of a partition that has no other replica. They become gaps, as
+// after compaction, so every other record keeps its offset.
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "kernel/base/wire.h"
+#include "kernel/log/gap.h"
+#include "kernel/main/identity.h"
+#include "kernel/replica/checkpoint.h"
+#include "tools/ctl/log.h"
+#include "tools/ctl/loss.h"
+#include "tools/ctl/offline_store.h"
+#include "tools/ctl/output.h"
+#include "tools/ctl/where.h"
+
+namespace chronik::ctl {
+namespace {
+
+// Where an entry begins.
+struct LogPoint {
+  LogIndex index;
+  Offset offset;
+};
+
+struct DamagedRange {
+  LogPoint begin;
+  LogPoint end;
+};
+
+// False: the entries from `from` on could be read until `visit` has stopped, or until the end.
+bool MeetsDamage(OfflineStore& store, LogIndex from, const std::function<bool(const log::Entry&)>& visit) {
+  const Status read = store.ForEach(from, visit);
+  if (!read.ok() && read.error().code != ErrorCode::kCorrupt && read.error().code != ErrorCode::kStorage)
+    throw Failure(kFailed, read.error().message);
+  return !read.ok();
+}
+
+std::vector<DamagedRange> FindDamagedRanges(OfflineStore& store, const log::Bounds& bounds) {
+  std::vector<DamagedRange> ranges;
+  LogPoint next{bounds.first_index, bounds.first_offset};
+  const auto pass = [&next](const log::Entry& entry) {
+    next = {entry.meta.index + 1, entry.meta.next_offset()};
+    return true;
+  };
+  while (MeetsDamage(store, next.index, pass)) {
+    LogPoint end{bounds.last_index + 1, bounds.next_offset};
+    const auto stop = [&end](const log::Entry& sound) {
+      end = {sound.meta.first_index(), sound.meta.base_offset};
+      return false;
+    };
+    for (LogIndex index = next.index + 1; MeetsDamage(store, index, stop);) index = index + 1;
+    if (end.index <= next.index) throw Failure(kFailed, "the log reads differently each time; check the disk");
+    ranges.push_back({next, end});
+    next = end;
+  }
+  return ranges;
+}
+
+// A gap has one term and a bounded span. Its body says that any producer so far may have had its last batch in it.
+void AddGaps(DamagedRange range, const std::vector<raft::TermStart>& terms, ProducerId newest_producer,
+             std::vector<log::Entry>& gaps) {
+  WireWriter body;
+  body.Put(newest_producer);
+  for (LogPoint at = range.begin; at.index < range.end.index;) {
+    const auto next_term = std::ranges::upper_bound(terms, at.index, {}, &raft::TermStart::first_index);
+    LogPoint end = range.end;
+    if (next_term != terms.end() && next_term->first_index < end.index)
+      end = {next_term->first_index, next_term->first_offset};
+    if (end.index - at.index > log::kGapSpanMax) end = {at.index + log::kGapSpanMax, at.offset};
+    const raft::EntryMeta meta{.index = end.index - 1,
+                               .term = std::prev(next_term)->term,
+                               .base_offset = at.offset,
+                               .offset_count = static_cast<uint32_t>(end.offset - at.offset),
+                               .bytes = static_cast<uint32_t>(body.bytes().size()),
+                               .kind = raft::EntryKind::kGap,
+                               .skipped = static_cast<uint32_t>(end.index - 1 - at.index)};
+    gaps.push_back({meta, -1, Bytes::Copy(body.bytes())});
+    at = end;
+  }
+}
+
+// Entries that no checkpoint covers may have changed the voters or the list of archived chunks.
+void CheckStateSurvives(const metadata::MetadataImage& image, const log::OpenedGroup& log, LogIndex last_damaged) {
+  if (image.broker_count() == 1 && image.archive_lease().renewals == 0) return;
+  const auto checkpoint = replica::DecodeCheckpoint(log.checkpoint);
+  if (checkpoint.ok() && last_damaged <= checkpoint->applied.index) return;
+  throw Failure(kDamaged,
+                "entry " + std::to_string(last_damaged.value) +
+                    " is newer than the checkpoint, and may be about the partition's replicas or its archive; "
+                    "restore a backup or the archive, or delete the topic. Nothing was changed");
+}
+
+GroupId FindOnlyReplica(const metadata::MetadataImage& image, const LogSelector& selector, NodeId self) {
+  const metadata::TopicPtr topic = image.FindTopic(selector.topic);
+  if (!topic || selector.partition < 0 || std::cmp_greater_equal(selector.partition, topic->partitions.size())) {
+    throw Failure(kNotFound, "this node's metadata has no partition " + std::to_string(selector.partition) +
+                                 " of topic '" + selector.topic + "'");
+  }
+  const metadata::Partition& partition = topic->partitions[static_cast<size_t>(selector.partition)];
+  if (partition.Holders() != std::vector{self})
+    throw Failure(kFailed, "the partition has replicas on other nodes; start this node, and it is repaired from them");
+  if (const Status allowed = metadata::RequireVersion(image.cluster_version(), metadata::kGapVersion, "log salvage");
+      !allowed.ok())
+    throw Failure(kFailed, allowed.error().message);
+  return partition.group;
+}
+
+std::string DescribeLoss(const LogSelector& selector, const std::vector<DamagedRange>& ranges) {
+  constexpr size_t kRangesNamed = 10;
+  int64_t offsets = 0;
+  std::string named;
+  for (size_t i = 0; i < ranges.size(); ++i) {
+    const auto& [begin, end] = ranges[i];
+    offsets += end.offset - begin.offset;
+    if (i < kRangesNamed && end.offset > begin.offset)
+      named += ", " + std::to_string(begin.offset.value) + " to " + std::to_string(end.offset.value - 1);
+  }
+  return selector.topic + "-" + std::to_string(selector.partition) + " loses the records at " +
+         std::to_string(offsets) + " offsets" + named + (ranges.size() > kRangesNamed ? ", and more" : "");
+}
+
+}  // namespace
+
+int LogSalvage(const Globals& globals, const LogSelector& selector, bool accept_loss) {
+  OfflineStore store(globals);
+  const auto identity = main::ReadIdentity(DataDirectory(globals));
+  if (!identity.ok()) throw Failure(kFailed, identity.error().message);
+  const auto image = store.ReadMetadata();
+  if (!image.ok()) throw Failure(kDamaged, "the metadata group's log: " + image.error().message);
+  const auto log = store.Open(FindOnlyReplica(**image, selector, identity->node));
+  if (!log.ok()) throw Failure(kDamaged, log.error().message);
+  const std::vector<DamagedRange> ranges = FindDamagedRanges(store, log->bounds);
+  Json::Value out;
+  out["given_up"] = Json::Value(Json::arrayValue);
+  if (ranges.empty()) return PrintOutcome(globals, out, "no entry is damaged; nothing was changed");
+  CheckStateSurvives(**image, *log, ranges.back().end.index - 1);
+  const std::string loss = DescribeLoss(selector, ranges);
+  if (!accept_loss) throw Failure(kFailed, loss + ". Nothing was changed. Copy the directory, then add --accept-loss");
+  AnnounceLoss(loss);
+  std::vector<log::Entry> gaps;
+  for (const DamagedRange& range : ranges) {
+    AddGaps(range, log->terms, ProducerId((*image)->next_producer_id().value - 1), gaps);
+    Json::Value& given_up = out["given_up"].append(Json::Value());
+    given_up["first_offset"] = Json::Int64{range.begin.offset.value};
+    given_up["next_offset"] = Json::Int64{range.end.offset.value};
+  }
+  store.Rewrite(std::move(gaps), (*image)->cluster_version());
+  if (!FindDamagedRanges(store, log->bounds).empty()) throw Failure(kDamaged, "the log is still damaged");
+  return PrintOutcome(globals, out, "the damaged entries are given up; start the node");
+}
+
+}  // namespace chronik::ctl
