@@ -5,14 +5,16 @@ set(CHRONIK_MUTATED_SOURCES
   kernel/admin/health.cc
   kernel/api/delete_topics.cc
   kernel/archive/lease_watch.cc kernel/archive/sweep.cc kernel/archive/upload_planner.cc
+  kernel/cluster/relay.cc
   kernel/controller/cluster_state.cc kernel/controller/controller.cc kernel/controller/leader_tracker.cc
+  kernel/controller/vitals_exchange.cc
   kernel/groups/copied_offset.cc
   kernel/health/lane_watch.cc
   features/links/pure/copy.cc
   kernel/membership/admission.cc kernel/membership/bootstrap.cc kernel/membership/stamp_keeper.cc
   kernel/metadata/apply.cc kernel/metadata/datacenters.cc
   kernel/partition/expiry_search.cc kernel/partition/fetch_operation.cc kernel/partition/log_compaction.cc
-  kernel/partition/log_move.cc
+  kernel/partition/log_move.cc kernel/partition/partition_manager.cc
   kernel/partition/partition_archive.cc kernel/partition/partition_state.cc kernel/partition/partition_writer.cc
   kernel/partition/remote_replicas.cc kernel/partition/replica_set.cc kernel/partition/retention.cc
   kernel/planner/failover.cc kernel/planner/surviving_majority.cc

@@ -32,6 +32,7 @@ struct Answer {
   std::unique_ptr<ResponseSource> source = {};  // of `frame`, if it can be built again
   std::vector<int16_t> errors = {};             // the distinct error codes in `frame`, for metrics
   Duration throttled{};                         // likewise
+  bool hang_up = false;                         // with kClose: see Call::HangUp
 };
 
 // Moved along by its handler; answered exactly once. Dropped without an answer, it closes the connection.
@@ -111,6 +112,10 @@ class Call {
   }
   void NoReply() { Fire({Answer::Kind::kNothing, {}, {}}); }
   void Close(std::string why) { Fire({Answer::Kind::kClose, {}, std::move(why)}); }
+  // The client sees the connection end, but the requests that it has sent until then are still carried out.
+  void HangUp(std::string why) {
+    Fire({.kind = Answer::Kind::kClose, .frame = {}, .why = std::move(why), .hang_up = true});
+  }
 
  private:
   static Origin WithSession(Origin from) {

@@ -65,11 +65,13 @@ void NoteIfSlowest(const model::PartitionRef& partition, const model::ProduceOut
 void Finish(Work work, std::vector<model::ProduceOutcome> outcomes) {
   bool failed = false;
   bool moved = false;
+  bool misdirected = false;
   for (size_t i = 0; i < outcomes.size(); ++i) {
     auto& partition = work.response.responses[work.places[i].topic].partition_responses[work.places[i].partition];
     Fill(partition, outcomes[i]);
     NoteIfSlowest(work.places[i].ref, outcomes[i], work.call->times);
     moved |= partition.current_leader.leader_id >= 0;
+    misdirected |= outcomes[i].misdirected();
   }
   for (const auto& topic : work.response.responses) {
     for (const auto& partition : topic.partition_responses) failed |= partition.error_code != 0;
@@ -77,6 +79,8 @@ void Finish(Work work, std::vector<model::ProduceOutcome> outcomes) {
   if (work.acks == model::Acks::kNone) {
     // The client hears nothing; a closed connection is the only sign that something went wrong, as with Apache Kafka.
     work.call->NoteErrors(work.response);
+    // What it has sent meanwhile can still be forwarded to the new leader.
+    if (misdirected) return work.call->HangUp("a Produce request with acks=0 came to a broker that does not lead");
     if (failed) return work.call->Close("a Produce request with acks=0 failed");
     return work.call->NoReply();
   }

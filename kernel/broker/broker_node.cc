@@ -5,6 +5,7 @@
 
 #include "kernel/base/gather.h"
 #include "kernel/broker/admin_service.h"
+#include "kernel/broker/batch_forwarder.h"
 #include "kernel/broker/missing_features.h"
 #include "kernel/broker/shard_control_plane.h"
 #include "kernel/broker/shard_coordinators.h"
@@ -26,6 +27,20 @@ ShardStates MakeShards(const model::Settings& settings, const std::vector<Execut
         std::make_unique<partition::ShardState>(ShardId(shards.size()), *executor, settings, limits, producers));
   }
   return shards;
+}
+
+void JoinToCluster(partition::ShardState& shard, controller::Controller& controller, BatchForwarder& forwarder) {
+  shard.confirm_configs = [&controller, here = shard.id](Callback<Status> done) {
+    controller.CallFrom(here, std::move(done),
+                        [&controller](auto answer) { controller.metadata().ConfirmCurrent(std::move(answer)); });
+  };
+  shard.forward = [&controller, &forwarder, here = shard.id](model::StrayBatch batch, Task done) {
+    controller.CallFrom<bool>(
+        here, [done = std::move(done)](bool) mutable { done(); },
+        [&forwarder, batch = std::move(batch)](auto answer) mutable {
+          forwarder.Forward(std::move(batch), [answer = std::move(answer)]() mutable { answer(true); });
+        });
+  };
 }
 
 }  // namespace
@@ -64,6 +79,7 @@ struct BrokerNode::Parts {
   std::vector<std::unique_ptr<Service>> services;
   MissingFeatures missing_features{controller.context()};
   undelete::Service deleted_topics{controller};
+  BatchForwarder forwarder{controller.context(), metrics};
   std::unique_ptr<AdminService> admin;
   Executor& home = *environment.shards.front();
 };
@@ -82,6 +98,7 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
   const auto cleaner_memory =
       std::make_shared<partition::CleanerMemory>(p.settings.cleaner_memory_bytes, p.shards.size());
   for (const auto& shard : p.shards) {
+    if (p.settings.clustered()) JoinToCluster(*shard, p.controller, p.forwarder);
     p.managers.push_back(std::make_unique<partition::PartitionManager>(
         *shard, partition::PartitionManager::Dependencies{
                     .settings = p.settings,

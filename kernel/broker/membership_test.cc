@@ -551,6 +551,10 @@ TEST_F(MembershipTest, ALeaderThatHasNotHeardOfAFinishedMoveDoesNotUndoIt) {
   const uint64_t joins = stays % 3 + 1;
   CreateOn("t", {NodeId(stays), NodeId(4), NodeId(5)});
   Until([&] { return Leader(stays, "t", 0) == stays; });
+  // No node relays, as in a cluster of an older release.
+  network_.tamper = [](NodeId, uint32_t, uint8_t* frame, size_t size) {
+    if (cluster::KindOf({frame, size}) == cluster::FrameKind::kRelayed) frame[1] = UINT8_MAX;
+  };
   for (const uint64_t id : {4, 5}) network_.Cut(NodeId(metadata), NodeId(id));
   ASSERT_FALSE(Move("t", {NodeId(stays), NodeId(4), NodeId(joins)}, stays));
   Until([&] { return !Moving(stays, "t"); });

@@ -85,12 +85,12 @@ TEST_F(ClusterTest, WhatDoesNoHarmTwiceIsAskedAgainIfTheAnswerIsLost) {
   std::optional<Result<model::NewProducerId>> producer;
   At(asked).on(ShardId(0)).transactions.AllocateProducerId([&](auto said) { producer = said; });
   threads_.Run();
-  network_.Cut(NodeId(asked), leader);
+  CutOff(asked);
   leading.Hold(false);
   threads_.Advance(milliseconds(300));
   ASSERT_TRUE(At(leader.value).on(ShardId(0)).cluster.image()->FindTopic("t")) << "it did not get there";
   EXPECT_FALSE(producer);
-  network_.Heal(NodeId(asked), leader);
+  Reconnect(asked);
   Until([&] { return created && producer; });
   EXPECT_TRUE(producer->ok());
   ASSERT_TRUE(created->front().error);

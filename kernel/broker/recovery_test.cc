@@ -184,6 +184,7 @@ TEST_F(RecoveryTest, ARepairThatTheStoreCannotWriteIsNotTriedForEver) {
   Damage(leader_, 10);
   EXPECT_TRUE(Fetch(leader_, ref_, Offset(8)).error);
   Until([&] { return disk.rewrites() == 1; });
+  Stop(laggard_);  // beside a whole majority, the replica would be copied anew
   for (int i = 0; i < 10; ++i) {
     threads_.Advance(seconds(60));
     if (LeaderAsSeenBy(sound_) == leader_) static_cast<void>(Fetch(leader_, ref_, Offset(8)));
@@ -198,6 +199,7 @@ TEST_F(RecoveryTest, AReplicaThatCannotBeRepairedSaysSoUntilItCanReadAgain) {
   nodes_.at(leader_)->disk->DamageOffsets(ref_.group.value, true);
   EXPECT_TRUE(Fetch(leader_, ref_, Offset(8)).error);
   Until([this] { return LeaderAsSeenBy(sound_) != leader_; });
+  Stop(laggard_);  // beside a whole majority, the replica would be copied anew
   threads_.Advance(seconds(60));
   EXPECT_FALSE(IsSound(leader_));
   nodes_.at(leader_)->disk->DamageOffsets(ref_.group.value, false);

@@ -35,6 +35,33 @@ TEST_F(ScrubberTest, RepairsEveryDamagedEntryOfAQuietFollowerAndLeader) {
   EXPECT_EQ(DiskOf(3).rewrites(), 0U);
 }
 
+TEST_F(ScrubberTest, RepairsAnEntryInABadSector) {
+  Fill(100 << 20);
+  DiskOf(2).ReportDamageAs(CHR_E_IO);
+  DiskOf(2).Damage(partition_.group.value, 6);
+  Until([this] { return DiskOf(2).rewrites() == 1; }, 2 * kInterval);
+  Until([this] { return IsIntact(2); }, std::chrono::seconds(2));
+}
+
+TEST_F(ScrubberTest, AReplicaBeyondRepairIsCopiedAnewOnlyBesideAWholeMajority) {
+  Fill(100 << 20);
+  const auto departures = [this] {
+    return At(1).on(ShardId(0)).cluster.image()->FindTopic("t")->partitions[0].DeparturesOf(NodeId(2));
+  };
+  DiskOf(2).FailRewritesWith(CHR_E_CORRUPT);
+  DiskOf(2).Damage(partition_.group.value, 6);
+  Until([this] { return !IsIntact(2); }, 2 * kInterval);
+  Stop(3);
+  threads_.Advance(std::chrono::seconds(90));
+  EXPECT_EQ(departures(), 0U);
+  Start(3);
+  Until([&] { return departures() == 1; }, std::chrono::seconds(90));
+  Until([this] {
+    const replica::Replica* const replica = At(2).replica(partition_.group);
+    return replica != nullptr && !replica->damaged() && replica->high_watermark() == Offset(10);
+  });
+}
+
 TEST_F(ScrubberTest, KeepsItsRateAndItsInterval) {
   Fill(600'000);  // the other shard has nothing to read, and takes none of it
   const size_t before = DiskOf(3).reads();

@@ -50,6 +50,8 @@ enum class Method : uint8_t {
   kCopyOffsets = 23,       // replaces kLinkOffsets likewise
   kHeldRecords = 24,       // to any node, for the records of a share group that are locked or wait
   kCopiedEnd = 25,         // to the leader of a linked partition, by that of the one which its failback left behind
+  kMetadataCommit = 26,    // to the leader of __meta, by a node that is about to delete by its configs
+  kForwardBatch = 27,      // to the leader of a partition, with a model::StrayBatch
 };
 
 enum class Topic : uint8_t {
@@ -67,6 +69,7 @@ enum class Topic : uint8_t {
   kRecoverGroups = 12,   // in a failover, the receiver has the most of these groups; a FailoverRequest
   kPulse = 13,           // all shards of the sender run; a PulseNotice
   kStorageUsage = 14,    // the model::StorageUsage of the sender's next kUsage
+  kVitals = 15,          // the sender's model::Vitals
 };
 
 class Calls {

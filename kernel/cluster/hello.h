@@ -19,6 +19,9 @@
 
 namespace chronik::cluster {
 
+// From this revision on, a node relays frames, sends its vitals and takes forwarded batches.
+inline constexpr uint16_t kRelayRevision = 3;
+
 struct Hello {
   uint16_t version_min = kFrameVersion;
   uint16_t version_max = kPiecesVersion;
@@ -29,7 +32,7 @@ struct Hello {
   std::string rpc_address;             // where this node can be reached, "host:port"; empty: not known
   std::optional<uint32_t> generation;  // of this life of the node (ids.h); nullopt: it takes no part yet
   // The revision of notices and responses that the sender understands. Release 0.1.0 sends none, which reads as 0.
-  uint16_t revision = 2;
+  uint16_t revision = kRelayRevision;
   // See metadata/cluster_version.h. Release 0.1.0 sends neither, which reads as 1.
   uint16_t cluster_version = 1;
   uint16_t highest_cluster_version = 1;

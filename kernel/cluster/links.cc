@@ -303,6 +303,11 @@ Result<Bytes> Links::Assemble(PeerLane from, ByteView piece) {
 }
 
 Status Links::Send(NodeId to, Lane lane, const ByteChain& frame) {
+  const std::optional<NodeId> via = relay_.Via(to);
+  return via ? SendDirectly(*via, lane, relay_.Wrap(to, frame)) : SendDirectly(to, lane, frame);
+}
+
+Status Links::SendDirectly(NodeId to, Lane lane, const ByteChain& frame) {
   const chr_status status = SendInOrder({to, static_cast<uint32_t>(lane)}, frame);
   if (status >= 0) {
     counters_.frames_sent.fetch_add(1, std::memory_order_relaxed);
@@ -316,12 +321,40 @@ Status Links::Send(NodeId to, Lane lane, const ByteChain& frame) {
   return error;
 }
 
-size_t Links::OnHelloAsked(void* out, size_t cap) {
-  std::vector<uint8_t> bytes;
-  {
-    const std::lock_guard lock(mutex_);
-    bytes = EncodeHello(hello_);
+Hello Links::OwnHello() {
+  const std::lock_guard lock(mutex_);
+  return hello_;
+}
+
+std::vector<NodeId> Links::Members() {
+  std::vector<NodeId> members;
+  if (IfAttached([] { return CHR_OK; }) != CHR_OK) return members;
+  const std::lock_guard lock(mutex_);
+  for (const auto& [id, peer] : known_) {
+    if (peer.present_incarnation != 0 && id != options_.self) members.push_back(id);
   }
+  return members;
+}
+
+bool Links::Relays(NodeId peer) {
+  const std::lock_guard lock(mutex_);
+  const auto known = known_.find(peer);
+  return known != known_.end() && known->second.revision >= kRelayRevision &&
+         known->second.incarnation == known->second.present_incarnation;
+}
+
+bool Links::AdmitMember(NodeId peer, const Hello& hello) {
+  const std::lock_guard lock(mutex_);
+  const auto known = known_.find(peer);
+  if (known == known_.end() || known->second.present_incarnation != hello.incarnation) return false;
+  if (!CheckHello(hello_, hello).ok() || !CheckLife(known->second, hello).ok()) return false;
+  known->second.incarnation = hello.incarnation;
+  known->second.revision = hello.revision;
+  return true;
+}
+
+size_t Links::OnHelloAsked(void* out, size_t cap) {
+  const std::vector<uint8_t> bytes = EncodeHello(OwnHello());
   CHRONIK_CHECK(bytes.size() <= cap) << "a hello of " << bytes.size() << " bytes";
   std::memcpy(out, bytes.data(), bytes.size());
   return bytes.size();
@@ -343,6 +376,7 @@ void Links::SetPresentLife(NodeId peer, uint64_t incarnation, uint32_t generatio
   known.present_incarnation = incarnation;
   known.present_generation = generation;
   known.newcomer = false;
+  if (!known.connected) options_.shards.front()->Post([this] { relay_.Wake(); });
 }
 
 void Links::OnPeer(NodeId id, bool up, chr_status status, std::string why) {
@@ -355,7 +389,7 @@ void Links::OnPeer(NodeId id, bool up, chr_status status, std::string why) {
   }
   if (!up) ForgetPieces(id);
   options_.shards.front()->Post(
-      [this, id, up, gone = status == CHR_E_CLOSED, text = std::move(why)] { events_.OnPeer(id, up, gone, text); });
+      [this, id, up, gone = status == CHR_E_CLOSED, text = std::move(why)] { relay_.OnDirect(id, up, gone, text); });
 }
 
 // One data directory at a time may be a node, and never again one that was replaced.
@@ -433,20 +467,21 @@ chr_status Links::OnFrame(NodeId from, uint32_t lane, const chr_buf* bufs, size_
   if (!frame.ok()) {
     Refused(from, frame.error());
   } else if (!frame->empty()) {
-    Deliver(from, *std::move(frame));
+    Deliver(from, static_cast<Lane>(lane), *std::move(frame));
   }
   return CHR_OK;
 }
 
 // One task a shard, which holds the frame's bytes as long as it waits.
-void Links::Deliver(NodeId from, Bytes frame) {
+void Links::Deliver(NodeId from, Lane lane, Bytes frame) {
   const auto kind = KindOf(frame);
   const size_t bytes = frame.size();
   if (kind && *kind != FrameKind::kMessages) {
     backlog_bytes_ += bytes;
-    options_.shards.front()->Post([this, from, kind = *kind, bytes, frame = std::move(frame)]() mutable {
+    options_.shards.front()->Post([this, from, lane, kind = *kind, bytes, frame = std::move(frame)]() mutable {
       Handled(bytes);
-      events_.OnFrame(from, kind, std::move(frame));
+      if (kind != FrameKind::kRelayed) return events_.OnFrame(from, kind, std::move(frame));
+      if (const Status taken = relay_.OnFrame(from, lane, frame); !taken.ok()) Refused(from, taken.error());
     });
     return;
   }

@@ -4,7 +4,8 @@
 //
 // What a shard sends within one task leaves together, as one frame a peer and lane: replicas' heartbeats of a tick are
 // coalesced without knowing of each other. Nothing is promised: a frame that cannot be sent now is dropped and counted,
-// as Raft sends again what matters. A frame that is too large for the transport travels in pieces (pieces.h).
+// as Raft sends again what matters. A frame that is too large for the transport travels in pieces (pieces.h),
+// and one for a member whose link is broken travels through a third node (relay.h).
 #pragma once
 
 #include <chronik/transport.h>
@@ -25,34 +26,15 @@
 #include "kernel/base/result.h"
 #include "kernel/cluster/hello.h"
 #include "kernel/cluster/lane_backlog.h"
+#include "kernel/cluster/link_events.h"
 #include "kernel/cluster/message_wire.h"
 #include "kernel/cluster/pieces.h"
+#include "kernel/cluster/relay.h"
 #include "kernel/replica/peers.h"
 
 namespace chronik::cluster {
 
-enum class Lane : uint32_t {
-  kControl = CHR_LANE_CONTROL,
-  kReplication = CHR_LANE_REPLICATION,
-  kForward = CHR_LANE_FORWARD,
-};
-
-class LinkEvents {
- public:
-  virtual ~LinkEvents() = default;
-  // On the shard that has the groups.
-  virtual void OnMessages(ShardId shard, std::vector<GroupMessage> messages) = 0;
-  // The rest on the home shard. A frame of another kind than kMessages, whole.
-  virtual void OnFrame(NodeId from, FrameKind kind, Bytes frame) = 0;
-  // A connection begins: what the other end says of itself, and it is welcome. Before OnPeer.
-  virtual void OnHello(NodeId peer, const Hello& hello) = 0;
-  // The handshake has refused a node of another cluster.
-  virtual void OnOtherCluster(NodeId /*peer*/, const Hello& /*hello*/) {}
-  // kClosed in `why`: its process may be gone. Repeated with the same `up` when the reason changes.
-  virtual void OnPeer(NodeId peer, bool up, bool process_gone, const std::string& why) = 0;
-};
-
-class Links {
+class Links final : private Relay::Network {
  public:
   struct Options {
     NodeId self;
@@ -65,7 +47,7 @@ class Links {
   };
 
   Links(Options options, LinkEvents& events);
-  ~Links();
+  ~Links() override;
   Links(const Links&) = delete;
   Links& operator=(const Links&) = delete;
 
@@ -98,6 +80,8 @@ class Links {
 
   // At most once, now or never. Any thread.
   Status Send(NodeId to, Lane lane, const ByteChain& frame);
+  // The peer is reached through a third node. Any thread.
+  bool IsRelayed(NodeId peer) const { return relay_.Via(peer).has_value(); }
 
   struct Counters {
     std::atomic<uint64_t> frames_sent{0};
@@ -128,6 +112,13 @@ class Links {
 
   using PeerLane = std::pair<NodeId, uint32_t>;
 
+  Status SendDirectly(NodeId to, Lane lane, const ByteChain& frame) override;
+  void Deliver(NodeId from, Lane lane, Bytes frame) override;
+  Hello OwnHello() override;
+  std::vector<NodeId> Members() override;
+  bool Relays(NodeId peer) override;
+  bool AdmitMember(NodeId peer, const Hello& hello) override;
+
   template <class Call>
   chr_status IfAttached(Call call);
   chr_status SendWhole(PeerLane to, const ByteChain& frame);
@@ -144,7 +135,6 @@ class Links {
   Status OnHello(NodeId peer, chr_str identity, chr_str hello);
   void LogRefusal(NodeId id, Peer& peer, const std::string& why);
   chr_status OnFrame(NodeId from, uint32_t lane, const chr_buf* bufs, size_t count);
-  void Deliver(NodeId from, Bytes frame);
   void Refused(NodeId from, const Error& error);
   void LogRefused(const char* direction, NodeId peer, const Error& error);
   void Handled(size_t bytes);
@@ -174,6 +164,8 @@ class Links {
   // By direction, "from" or "to", and node: so that only the 1st, 2nd, 4th, 8th ... is logged.
   std::map<std::pair<std::string, NodeId>, uint64_t> refused_frames_;
   std::atomic<uint64_t> backlog_bytes_{0};
+
+  Relay relay_{options_.self, *options_.shards.at(0), *this, events_};
 };
 
 }  // namespace chronik::cluster

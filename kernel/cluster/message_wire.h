@@ -34,6 +34,7 @@ enum class FrameKind : uint8_t {
   kResponse = 3,  // calls.h
   kNotice = 4,    // calls.h
   kPiece = 5,     // pieces.h
+  kRelayed = 6,   // relay.h
 };
 
 struct GroupMessage {

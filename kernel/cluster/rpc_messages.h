@@ -20,7 +20,9 @@
 #include "kernel/model/partition_ref.h"
 #include "kernel/model/reports.h"
 #include "kernel/model/stamps.h"
+#include "kernel/model/stray_batch.h"
 #include "kernel/model/transaction_requests.h"
+#include "kernel/model/vitals.h"
 #include "kernel/raft/floor.h"
 #include "kernel/raft/types.h"
 
@@ -28,7 +30,7 @@ namespace chronik::cluster {
 
 struct Empty {};
 
-// Response to kProposeMetadata: where the leader appended the command.
+// Response to kProposeMetadata: where the leader appended the command. To kMetadataCommit: what it has applied.
 struct Proposed {
   raft::EntryId entry;
 };
@@ -177,6 +179,8 @@ CHRONIK_RPC_MESSAGE(model::QuorumReport);
 CHRONIK_RPC_MESSAGE(model::StampNotice);
 CHRONIK_RPC_MESSAGE(model::Testimony);
 CHRONIK_RPC_MESSAGE(model::TransactionQuestion);
+CHRONIK_RPC_MESSAGE(model::StrayBatch);
+CHRONIK_RPC_MESSAGE(model::Vitals);
 
 #undef CHRONIK_RPC_MESSAGE
 

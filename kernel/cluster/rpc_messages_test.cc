@@ -32,6 +32,18 @@ void ExpectBytes(const Message& message, std::string hex) {
 
 const std::string kZeroTopicId(32, '0');
 
+TEST(RpcMessages, HalfBrokenNodes) {
+  using namespace std::chrono_literals;
+  ExpectBytes(model::Vitals{WallTime(1ms), 2, {{"a", 300us}}}, "0100000000000000 02 01 01000000 61 ac02");
+  ExpectBytes(model::StrayBatch{{{}, PartitionId(1), GroupId(2)},
+                                Bytes::Copy(std::string("r")),
+                                true,
+                                model::Sender{"a", "b", "c"},
+                                model::LogPlace{Offset(3), 4}},
+              kZeroTopicId + "01000000 0200000000000000 01 01 0100000061 0100000062 0100000063" +
+                  "01 0300000000000000 04000000 72");
+}
+
 TEST(RpcMessages, Metadata) {
   ExpectBytes(Proposed{{.index = LogIndex(300), .term = Term(2)}}, "ac02 02");
   ExpectBytes(LogEnd{Term(2), LogIndex(300)}, "02 ac02");

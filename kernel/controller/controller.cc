@@ -83,7 +83,7 @@ Controller::Controller(const model::Settings& settings, Environment& environment
                .states = std::vector(shards.size(), ClusterState{settings.node_id}),
                .stores = {StoresOf(settings, environment), environment.shards, settings.balancer.disk_high_percent}},
       leaders_(context_, guard_, log_, metrics),
-      statuses_(context_, guard_, managers, stores_),
+      statuses_(context_, guard_, managers, stores_, recovery_limits.windows()),
       reconciler_(context_, identity_, managers, stores_.intake()),
       throttles_(context_, metadata_, usages_, recovery_limits),
       reporter_(context_, {identity_, metadata_, peers_, guard_, membership_, statuses_, decommissioner_, upgrades_,

@@ -64,26 +64,44 @@ bool LeaderReturner::IsFit(GroupId group, NodeId node) const {
          std::ranges::count(context_.state().in_sync(group), node) != 0;
 }
 
-// A node with a hung disk or an unreadable tier hands over, whatever the balancer's mode. In an outage of the sink the
-// others have trouble too, and nothing moves.
+// A node with a hung disk, stale metadata or an unreadable tier hands over, whatever the balancer's mode. In an outage
+// of the sink the others have trouble too, and nothing moves.
 void LeaderReturner::HandOverUnserved() {
   const ClusterState& state = context_.state();
   const bool hung = statuses_.HasHungDisk(state.self);
+  const bool all = hung || statuses_.HasStaleMetadata(state.self);
   const auto& faults = statuses_.StatusOf(state.self)->faults;
-  if (!hung && faults.empty()) return;
+  if (!all && faults.empty()) return;
+  const char* const cause = hung ? "its store hangs" : all ? "its metadata is stale" : "it cannot read the archive";
   if (hung) HandOverMetadata(false);
   state.image->ForEachTopic([&](const metadata::TopicPtr& topic) {
     for (const metadata::Partition& partition : topic->partitions) {
       const GroupId group = partition.group;
       const bool unreadable = faults.contains(group) && faults.at(group) == model::ReplicaFault::kUnreadableTier;
-      if (!(hung || unreadable) || state.leader(group).leader != state.self) continue;
+      if (!(all || unreadable) || state.leader(group).leader != state.self) continue;
       const std::vector<NodeId> voters = partition.Voters();
       const auto successor = std::ranges::find_if(voters, [&](NodeId node) {
         const model::NodeStatus* const status = statuses_.StatusOf(node);
-        return IsFit(group, node) && (hung || status == nullptr || !status->archive || status->archive->error.empty());
+        return IsFit(group, node) && (all || status == nullptr || !status->archive || status->archive->error.empty());
       });
-      if (successor != voters.end())
-        Transfer({group, *successor}, hung ? "its store hangs" : "it cannot read the archive");
+      if (successor != voters.end()) Transfer({group, *successor}, cause);
+    }
+  });
+}
+
+// As a follower, a slow replica delays nobody: the others are a majority without it.
+void LeaderReturner::HandOverSlow() {
+  const ClusterState& state = context_.state();
+  if (!statuses_.HasSlowDisk(state.self)) return;
+  if (statuses_.vitals().IsOnSlowDisk(kMetaGroup)) HandOverMetadata(false);
+  state.image->ForEachTopic([&](const metadata::TopicPtr& topic) {
+    for (const metadata::Partition& partition : topic->partitions) {
+      const GroupId group = partition.group;
+      if (state.leader(group).leader != state.self || !statuses_.vitals().IsOnSlowDisk(group)) continue;
+      const std::vector<NodeId> voters = partition.Voters();
+      const auto successor =
+          std::ranges::find_if(voters, [&](NodeId node) { return IsFit(group, node) && !statuses_.HasSlowDisk(node); });
+      if (voters.size() > 2 && successor != voters.end()) Transfer({group, *successor}, "its disk is slow");
     }
   });
 }
@@ -95,10 +113,13 @@ void LeaderReturner::Tick() {
   const bool in_maintenance = self != nullptr && self->maintenance;
   if (in_maintenance) HandOverMetadata(false);
   HandOverUnserved();
+  HandOverSlow();
   FindMisplaced(in_maintenance);
   std::vector<planner::Handover> possible;
   for (const metadata::Partition* partition : misplaced_) {
-    const auto is_fit = [this, partition](NodeId node) { return IsFit(partition->group, node); };
+    const auto is_fit = [&](NodeId node) {
+      return IsFit(partition->group, node) && (in_maintenance || !statuses_.HasSlowDisk(node));
+    };
     if (const auto handover = planner::ChooseSuccessor(*image_, *partition, context_.self(), is_fit))
       possible.push_back(*handover);
   }
@@ -130,7 +151,9 @@ std::optional<ReplicaId> LeaderReturner::MetadataSuccessor(bool to_primary) cons
     const metadata::Broker* const broker = image.FindBroker(peer.peer.node());
     if (peer.learner || peer.match < metadata_.raft()->commit_index() || broker == nullptr || broker->maintenance)
       continue;
-    if (statuses_.IsWorking(broker->id) && (!to_primary || in_primary(broker->id))) return peer.peer;
+    if (statuses_.IsWorking(broker->id) && !statuses_.HasSlowDisk(broker->id) &&
+        (!to_primary || in_primary(broker->id)))
+      return peer.peer;
   }
   return std::nullopt;
 }

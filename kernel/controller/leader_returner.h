@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Hands this node's partitions back to their preferred leaders, and to any other replica while the node is in
-// maintenance. In a stretched cluster, partitions and the metadata return to their home even if the balancer is off.
-// Each leader decides for itself, so this needs no leader of the metadata. Drives planner::LeaderReturns.
+// maintenance or half broken. In a stretched cluster, partitions and the metadata return to their home even if the
+// balancer is off. Each leader decides for itself, so this needs no leader of the metadata. Drives
+// planner::LeaderReturns.
 #pragma once
 
 #include <optional>
@@ -32,6 +33,7 @@ class LeaderReturner {
   void Tick();
   void FindMisplaced(bool in_maintenance);
   void HandOverUnserved();
+  void HandOverSlow();
   void Transfer(const planner::Handover& handover, const char* cause);
   bool IsFit(GroupId group, NodeId node) const;
   // A voter that can take over the metadata from this node. `to_primary`: only in order to bring it to the primary.

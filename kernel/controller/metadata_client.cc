@@ -3,13 +3,15 @@
 
 #include <utility>
 
-#include "kernel/cluster/rpc_messages.h"
+#include "kernel/cluster/rpc.h"
 #include "kernel/partition/replica_options.h"
 
 namespace chronik::controller {
 namespace {
 
 constexpr std::chrono::milliseconds kProposalRetryInterval{100};
+constexpr std::chrono::milliseconds kAppliedPollInterval{20};
+constexpr std::chrono::seconds kConfirmCurrentTimeout{3};
 constexpr std::chrono::seconds kIdempotentCallTimeout{2};  // the request or its response may be lost with a connection
 
 // Unused producer ids do no harm, and a repeated cluster id or registration of a member changes nothing. A repeated
@@ -29,6 +31,9 @@ MetadataClient::MetadataClient(Context& context, const NodeIdentity& identity, C
   context.calls.Handle(
       cluster::Method::kProposeMetadata,
       [this](NodeId, ByteView command, cluster::Calls::Answer answer) { answer(OnForwarded(command)); });
+  cluster::Serve<cluster::Empty, cluster::Proposed>(
+      context.calls, cluster::Method::kMetadataCommit,
+      [this](NodeId, cluster::Empty, auto respond) { ReadCommitted(std::move(respond)); });
 }
 
 Status MetadataClient::Open(log::OpenedGroup log) {
@@ -88,6 +93,45 @@ void MetadataClient::CatchUp(Callback<Status> done, Duration timeout) {
   if (group() != nullptr && !context_.settings.clustered()) return done({});
   Propose(identity_.registration(), timeout,
           [done = std::move(done)](const Result<metadata::Effect>& effect) mutable { done(StatusOf(effect)); });
+}
+
+// This is Raft's ReadIndex, from a follower. A leader of an older release tells its commit index without proof.
+void MetadataClient::ConfirmCurrent(Callback<Status> done) {
+  const Instant deadline = context_.executor.Now() + kConfirmCurrentTimeout;
+  Callback<Result<cluster::Proposed>> await =
+      [this, deadline, done = std::move(done)](const Result<cluster::Proposed>& committed) mutable {
+        context_.executor.Post([this, deadline, committed, done = std::move(done)]() mutable {
+          committed.ok() ? AwaitApplied(committed->entry.index, deadline, std::move(done)) : done(committed.error());
+        });
+      };
+  const NodeId to = leader();
+  if (to == NodeId(0) || to == context_.self()) return ReadCommitted(std::move(await));
+  if (guard_.RevisionOf(to) >= cluster::kRelayRevision) {
+    return cluster::Call(context_.calls, to, cluster::Method::kMetadataCommit, cluster::Empty{}, kConfirmCurrentTimeout,
+                         std::move(await));
+  }
+  cluster::Call<model::QuorumReport>(
+      context_.calls, to, cluster::Method::kDescribeQuorum, cluster::Empty{}, kConfirmCurrentTimeout,
+      [await = std::move(await)](const Result<model::QuorumReport>& quorum) mutable {
+        quorum.ok() ? await(cluster::Proposed{{quorum->commit_index, Term{}}}) : await(quorum.error());
+      });
+}
+
+void MetadataClient::ReadCommitted(Callback<Result<cluster::Proposed>> done) {
+  if (!leads()) return done(Error{ErrorCode::kNotController, "this node does not lead the cluster's metadata"});
+  group_->ReadBarrier([&group = *group_, done = std::move(done)](const Status& proven) mutable {
+    proven.ok() ? done(cluster::Proposed{group.replica().applied()}) : done(proven.error());
+  });
+}
+
+void MetadataClient::AwaitApplied(LogIndex index, Instant deadline, Callback<Status> done) {
+  if (group() == nullptr) return done(ShuttingDown());
+  if (group_->replica().applied().index >= index) return done({});
+  if (context_.executor.Now() >= deadline) return done(Error{ErrorCode::kTimedOut, "this node's metadata is behind"});
+  context_.executor.Schedule(kAppliedPollInterval,
+                             [this, alive = std::weak_ptr(alive_), index, deadline, done = std::move(done)]() mutable {
+                               if (!alive.expired()) AwaitApplied(index, deadline, std::move(done));
+                             });
 }
 
 void MetadataClient::AlignMembers() {

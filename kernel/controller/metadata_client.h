@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "kernel/base/timer.h"
+#include "kernel/cluster/rpc_messages.h"
 #include "kernel/controller/cluster_guard.h"
 #include "kernel/controller/context.h"
 #include "kernel/controller/metadata_group.h"
@@ -39,6 +40,8 @@ class MetadataClient {
   void Propose(const metadata::Command& command, Duration timeout, EffectCallback done);
   // `done` runs once this node has applied everything that was committed before the call.
   void CatchUp(Callback<Status> done, Duration timeout = std::chrono::seconds(10));
+  // Likewise, but it writes nothing, and fails at once if no leader is known. Never inside the call.
+  void ConfirmCurrent(Callback<Status> done);
   // Has the leader bring the group's voters and learners in line with the image, in a task of its own.
   void AlignMembers();
 
@@ -58,6 +61,8 @@ class MetadataClient {
   void OnFailed(uint64_t id, const Error& error);
   void Finish(uint64_t id, Result<metadata::Effect> effect);
   Result<Bytes> OnForwarded(ByteView command);
+  void ReadCommitted(Callback<Result<cluster::Proposed>> done);
+  void AwaitApplied(LogIndex index, Instant deadline, Callback<Status> done);
 
   Context& context_;
   const NodeIdentity& identity_;
@@ -68,6 +73,7 @@ class MetadataClient {
   bool closed_ = false;
   std::map<uint64_t, Proposal> proposals_;
   uint64_t last_proposal_ = 0;
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();  // for the timers of AwaitApplied
 };
 
 }  // namespace chronik::controller

@@ -66,6 +66,7 @@ class MetadataGroup final : public replica::StateMachine {
   bool HandOver() { return replica_.HandOver(); }
   bool ProbeLane() { return replica_.ProbeLane(); }
   void TransferLeadership(ReplicaId to) { replica_.TransferLeadership(to); }
+  void ReadBarrier(log::DoneCallback done) { replica_.ReadBarrier(std::move(done)); }
   void SetFloor(const raft::Floor& floor) { replica_.SetFloor(floor); }
   void Campaign(Term from = {}) { replica_.Campaign(from); }
   // Also if it only learns. The caller knows of nobody who has more.

@@ -54,6 +54,7 @@ void SelfTests::Run(Callback<Result<model::SelfTest>> done) {
   };
   GatherAll<bool>(peers.size() + 1, std::move(finish), [&](size_t i, Callback<bool> slot) {
     if (i == peers.size()) return store_.Test(kSelfTestTime, std::move(slot));
+    if (context_.links.IsRelayed(peers[i])) return slot(false);  // the relay may be the node that is to stop
     if (!Supports(peers[i])) return slot(true);
     cluster::Call<cluster::Empty>(
         context_.calls, peers[i], cluster::Method::kPing, cluster::Empty{}, kSelfTestTime,

@@ -34,11 +34,13 @@ bool HasFault(const model::NodeStatus& status, model::ReplicaFault kind) {
 }  // namespace
 
 StatusExchange::StatusExchange(Context& context, const ClusterGuard& guard,
-                               const partition::PartitionManagers& managers, StoreService& store)
+                               const partition::PartitionManagers& managers, StoreService& store,
+                               replica::PeerWindows& windows)
     : context_(context),
       guard_(guard),
       managers_(managers),
       store_(store),
+      vitals_(context, guard, store.monitor(), windows),
       heartbeat_timer_(context.executor),
       inspect_timer_(context.executor) {
   std::string settings;
@@ -70,19 +72,21 @@ void StatusExchange::OnServing() {
 
 void StatusExchange::OnPeer(NodeId peer, bool up) {
   if (!up) received_.erase(peer);
+  vitals_.OnPeer(peer, up);
   const std::vector<NodeId> connected = HeardPeers();
   if (std::exchange(own_.connected, connected) != connected) Broadcast();
 }
 
 std::vector<NodeId> StatusExchange::HeardPeers() const {
   std::vector<NodeId> peers(context_.state().connected.begin(), context_.state().connected.end());
-  std::erase_if(peers, [this](NodeId peer) { return IsSilent(peer); });
+  std::erase_if(peers, [this](NodeId peer) { return IsSilent(peer) || context_.links.IsRelayed(peer); });
   return peers;
 }
 
 // Logs when a finding begins and ends.
 void StatusExchange::CollectFindings() {
   std::vector<model::Finding> findings = store_.findings();
+  std::ranges::move(vitals_.findings(), std::back_inserter(findings));
   if (hanging_transaction_) findings.push_back(*hanging_transaction_);
   if (context_.environment.findings) std::ranges::move(context_.environment.findings(), std::back_inserter(findings));
   const std::vector<model::Finding> before = std::exchange(own_.evidence->findings, findings);
@@ -98,6 +102,7 @@ void StatusExchange::CollectFindings() {
 
 void StatusExchange::Heartbeat() {
   own_.connected = HeardPeers();
+  vitals_.Tick();
   CollectFindings();
   store_.monitor().Tick([this] { CollectFindings(); });
   Broadcast();
@@ -113,6 +118,12 @@ model::NodeStatus StatusExchange::StatusFor(NodeId peer) const {
     // Release 0.3.0 takes a warning that it does not know for a fault.
     if (finding.kind == "disk_almost_full" && context_.state().image->cluster_version() < metadata::kGapVersion)
       finding.kind = "store_placement";
+  }
+  // So does release 0.4.0.
+  if (guard_.RevisionOf(peer) < cluster::kRelayRevision) {
+    std::erase_if(status.evidence->findings, [](const model::Finding& finding) {
+      return finding.kind == "slow_disk" || finding.kind == "clock_skew";
+    });
   }
   if (guard_.RevisionOf(peer) < 2) {
     status.evidence.reset();
@@ -149,12 +160,15 @@ void StatusExchange::OnInspected(Conditions shards, bool opening) {
   status.connected = own_.connected;
   status.evidence = own_.evidence;
   hanging_transaction_.reset();
+  std::set<GroupId> damaged;
   for (auto& shard : shards) {
     status.shard_stuck = status.shard_stuck || !shard;
     opening = opening || !shard || shard->opening;
     if (shard) status.faults.merge(shard->faults);
+    if (shard) damaged.merge(shard->damaged);
     if (shard && !hanging_transaction_) hanging_transaction_ = std::move(shard->hanging_transaction);
   }
+  store_.damage_rebuilder().Tick(damaged);
   const bool was_unreadable = HasFault(own_, model::ReplicaFault::kUnreadableTier);
   const bool is_unreadable = HasFault(status, model::ReplicaFault::kUnreadableTier);
   if (is_unreadable && !was_unreadable)
@@ -185,7 +199,7 @@ bool StatusExchange::IsReady(NodeId node) const {
 bool StatusExchange::IsWorking(NodeId node) const {
   const model::NodeStatus* const status = StatusOf(node);
   return context_.state().IsAlive(node) && IsReady(node) && !IsSilent(node) && !HasHungDisk(node) &&
-         (status == nullptr || !status->shard_stuck);
+         !HasStaleMetadata(node) && (status == nullptr || !status->shard_stuck);
 }
 
 bool StatusExchange::AnyDiskIsFull() const {
@@ -195,10 +209,10 @@ bool StatusExchange::AnyDiskIsFull() const {
   });
 }
 
-bool StatusExchange::HasHungDisk(NodeId node) const {
+bool StatusExchange::HasFinding(NodeId node, std::string_view kind) const {
   const model::NodeStatus* const status = StatusOf(node);
   return status != nullptr && status->evidence &&
-         std::ranges::count(status->evidence->findings, "hung_disk", &model::Finding::kind) != 0;
+         std::ranges::count(status->evidence->findings, kind, &model::Finding::kind) != 0;
 }
 
 std::vector<std::string> StatusExchange::OtherSettingsOf(NodeId node) const {

@@ -7,9 +7,11 @@
 #include <vector>
 
 #include <string>
+#include <string_view>
 #include "kernel/base/timer.h"
 #include "kernel/controller/cluster_guard.h"
 #include "kernel/controller/store_service.h"
+#include "kernel/controller/vitals_exchange.h"
 #include "kernel/model/node_status.h"
 #include "kernel/partition/partition_manager.h"
 
@@ -18,7 +20,7 @@ namespace chronik::controller {
 class StatusExchange {
  public:
   StatusExchange(Context& context, const ClusterGuard& guard, const partition::PartitionManagers& managers,
-                 StoreService& store);
+                 StoreService& store, replica::PeerWindows& windows);
 
   void Start();
   void Stop();
@@ -33,11 +35,14 @@ class StatusExchange {
   bool IsReady(NodeId node) const;
   // The node is connected, but its shard 0 has stopped sending.
   bool IsSilent(NodeId node) const;
-  // The node is connected, ready, neither stuck nor silent, and its disk answers.
+  // The node is connected, ready, neither stuck nor silent, its disk answers, and its metadata is current.
   bool IsWorking(NodeId node) const;
   // A replica on a connected node has no room for records.
   bool AnyDiskIsFull() const;
-  bool HasHungDisk(NodeId node) const;
+  bool HasHungDisk(NodeId node) const { return HasFinding(node, "hung_disk"); }
+  bool HasSlowDisk(NodeId node) const { return HasFinding(node, "slow_disk"); }
+  bool HasStaleMetadata(NodeId node) const { return HasFinding(node, "stale_metadata"); }
+  const VitalsExchange& vitals() const { return vitals_; }
   // The keys of the cluster's settings that both nodes know, and for which they have different values.
   std::vector<std::string> OtherSettingsOf(NodeId node) const;
 
@@ -48,6 +53,7 @@ class StatusExchange {
   };
   using Conditions = std::vector<std::optional<partition::PartitionManager::Condition>>;  // by shard
 
+  bool HasFinding(NodeId node, std::string_view kind) const;
   void Heartbeat();
   void Inspect();
   void OnInspected(Conditions shards, bool opening);
@@ -60,6 +66,7 @@ class StatusExchange {
   const ClusterGuard& guard_;
   const partition::PartitionManagers& managers_;
   StoreService& store_;
+  VitalsExchange vitals_;
   model::NodeStatus own_;
   std::optional<model::Finding> hanging_transaction_;  // of the latest inspection
   bool handing_over_ = false;

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <ranges>
+#include <utility>
 
 #include "kernel/base/gather.h"
 #include "kernel/health/conditions.h"
@@ -25,14 +26,23 @@ void StoreMonitor::Tick(const std::function<void()>& on_change) {
     auto observe = [this, &lane, &executor, on_change](const log::LaneProgress& progress) {
       const std::optional<model::Finding> before = lane.watch.finding();
       lane.watch.Observe(progress, context_.executor.Now());
+      lane.fastest_write = std::min(lane.fastest_write, progress.fastest_write.value_or(Duration::max()));
       Judge(lane.member);
       if (lane.watch.finding() != before) on_change();
       if (lane.watch.wants_probe() && context_.serving() && model::IsReadable(lane.member.state))
         executor.Post([this, &lane] { Probe(lane); });
     };
     CallOn<log::LaneProgress>(executor, context_.executor, observe,
-                              [&lane](auto answer) { answer(lane.member.store->log().ProgressOf(lane.shard)); });
+                              [&lane](auto answer) { answer(lane.member.store->log().TakeProgressOf(lane.shard)); });
   }
+}
+
+std::optional<Duration> StoreMonitor::TakeWriteTime(const stores::StoreSet::Member& member) {
+  Duration fastest = Duration::max();
+  for (Lane& lane : lanes_) {
+    if (&lane.member == &member) fastest = std::min(fastest, std::exchange(lane.fastest_write, Duration::max()));
+  }
+  return fastest != Duration::max() ? std::optional(fastest) : std::nullopt;
 }
 
 void StoreMonitor::Judge(const stores::StoreSet::Member& member) {

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "kernel/controller/context.h"
@@ -20,6 +21,8 @@ class StoreMonitor {
   // Every second. `on_change` runs for each lane whose finding changes.
   void Tick(const std::function<void()>& on_change);
   std::vector<model::Finding> findings() const;
+  // The fastest write of that store since the last call.
+  std::optional<Duration> TakeWriteTime(const stores::StoreSet::Member& member);
   // Whether each lane that has a replica completes a new write in time. A shard that is stuck gives no answer.
   void Test(Duration timeout, Callback<bool> done);
 
@@ -28,6 +31,7 @@ class StoreMonitor {
     const stores::StoreSet::Member& member;
     ShardId shard;
     health::LaneWatch watch = {};
+    Duration fastest_write = Duration::max();
   };
 
   void Judge(const stores::StoreSet::Member& member);

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "kernel/controller/damage_rebuilder.h"
 #include "kernel/controller/store_monitor.h"
 #include "kernel/controller/store_mover.h"
 #include "kernel/controller/store_rebuilder.h"
@@ -37,6 +38,7 @@ class StoreService {
   bool NeedsRegistration() const;
 
   StoreMonitor& monitor() { return monitor_; }
+  DamageRebuilder& damage_rebuilder() { return damage_rebuilder_; }
   ReplicaIntake& intake() { return intake_; }
   std::vector<model::Finding> findings();
   // See model::StorageUsage.
@@ -68,6 +70,7 @@ class StoreService {
   StoreMonitor monitor_{context_, metadata_, managers_};
   StoreMover mover_{context_, managers_, intake_};
   StoreRebuilder rebuilder_{context_, metadata_, majorities_, sizes_, intake_};
+  DamageRebuilder damage_rebuilder_{context_, metadata_, majorities_};
   Timer timer_{context_.executor};
   Timer register_timer_{context_.executor};
   std::map<std::pair<std::string, PartitionId>, size_t> early_pins_;  // for partitions that do not exist yet

@@ -20,6 +20,7 @@ class PartitionLog {
   std::chrono::milliseconds delete_retention() const {
     return std::chrono::milliseconds(partition_->context().settings.delete_retention_ms);
   }
+  WallTime AgreedNow() const { return partition_->context().AgreedNow(); }
   bool is_ready() const { return partition_->replica().is_ready(); }
   bool writes_refused() const { return partition_->replica().writes_refused(); }
   Term term() const { return partition_->replica().soft_state().term; }

@@ -5,6 +5,7 @@
 
 #include "kernel/base/mutation.h"
 #include "kernel/health/conditions.h"
+#include "kernel/health/disk_watch.h"
 
 namespace chronik::health {
 
@@ -15,12 +16,13 @@ void LaneWatch::Observe(const log::LaneProgress& progress, Instant now) {
   if (progress.oldest_read == 0 || progress.oldest_read != last_.oldest_read || CHRONIK_MUTANT(hung_disk_is_healthy))
     read_since_ = now;
   if (progress.refusals != last_.refusals) refused_at_ = now;
+  if (progress.fastest_write) looks_slow_ = *progress.fastest_write >= DiskWatch::kSlowFrom;
   last_ = progress;
   now_ = now;
 }
 
 bool LaneWatch::wants_probe() const {
-  return last_.oldest_write == 0 && (refuses() || now_ - succeeded_at_ >= kProbeAfter);
+  return last_.oldest_write == 0 && (refuses() || looks_slow_ || now_ - succeeded_at_ >= kProbeAfter);
 }
 
 std::optional<model::Finding> LaneWatch::finding() const {

@@ -34,6 +34,7 @@ class LaneWatch {
   Instant write_since_;  // when the oldest write was first seen
   Instant read_since_;
   std::optional<Instant> refused_at_;
+  bool looks_slow_ = false;  // a DiskWatch then needs a write every second
 };
 
 }  // namespace chronik::health

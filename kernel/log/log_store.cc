@@ -46,6 +46,7 @@ using SliceOwner = std::unique_ptr<chr_owner, ReleaseOwner>;
 // One operation from Submit until its completion; the ABI wants its bytes alive for that long.
 struct LogStore::PendingOp {
   uint64_t number = 0;  // see LaneProgress
+  Instant submitted;
   uint32_t opcode = CHR_LOG_APPEND;
   GroupHandle group = nullptr;
   Append append;
@@ -245,6 +246,12 @@ uint64_t LogStore::appends() const {
   return sum;
 }
 
+LaneProgress LogStore::TakeProgressOf(ShardId lane_id) {
+  LaneProgress progress = ProgressOf(lane_id);
+  lane(lane_id).progress.fastest_write.reset();
+  return progress;
+}
+
 LaneProgress LogStore::ProgressOf(ShardId lane_id) const {
   const Lane& l = *lanes_[lane_id.value];
   LaneProgress progress = l.progress;
@@ -386,8 +393,10 @@ bool LogStore::SubmitHead(Lane& l) {
   l.entries.reserve(entry_count);
   l.bufs.reserve(entry_count);
   l.hard_states.reserve(count);
+  const Instant now = l.executor->Now();
   for (size_t i = 0; i < count; ++i) {
     PendingOp& op = *l.queue[i];
+    op.submitted = now;
     chr_log_op abi{};
     abi.opcode = op.opcode;
     if (op.append.follower && (caps_.flags & CHR_LOG_CAP_HINTS) != 0) abi.flags = CHR_LOG_HINT_FOLLOWER;
@@ -441,10 +450,13 @@ bool LogStore::SubmitHead(Lane& l) {
 
 void LogStore::Complete(Lane& l, const std::vector<chr_log_cqe>& cqes, const std::string& message) {
   if (l.abandoned) return;
+  const Instant now = l.executor->Now();
   for (const chr_log_cqe& cqe : cqes) {
     std::unique_ptr<PendingOp> op = l.Take(reinterpret_cast<PendingOp*>(static_cast<uintptr_t>(cqe.tag)));
     op->append = {};
     if (cqe.status >= 0) l.progress.newest_done = std::max(l.progress.newest_done, op->number);
+    if (cqe.status >= 0 && op->opcode == CHR_LOG_APPEND)
+      l.progress.fastest_write = std::min(l.progress.fastest_write.value_or(Duration::max()), now - op->submitted);
     if (cqe.status < 0 && cqe.status != CHR_E_CANCELLED && op->opcode == CHR_LOG_APPEND) {
       ++l.progress.refusals;
       l.progress.refusal = FromAbi(cqe.status, message);

@@ -99,6 +99,8 @@ class LogStore {
   // How many appends were submitted so far, without probes. Any thread.
   uint64_t appends() const;
   LaneProgress ProgressOf(ShardId lane) const;
+  // Likewise, and begins a new period for LaneProgress::fastest_write.
+  LaneProgress TakeProgressOf(ShardId lane);
 
   // Lets the store write the formats of this cluster version, which must be durable on this node. Control thread.
   void SetClusterVersion(uint32_t version);

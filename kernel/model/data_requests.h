@@ -53,7 +53,16 @@ struct ProduceRequest {
   std::shared_ptr<const Sender> sender = {};  // null: the broker itself, whose records pass no write rule
 };
 
+// Where a leader has appended a batch.
+struct LogPlace {
+  Offset offset;
+  int32_t leader_epoch = -1;
+};
+
 struct ProduceOutcome {
+  // Another leader may take the batch, or have it.
+  bool misdirected() const { return error && (error->code == ErrorCode::kNotLeader || in_doubt); }
+
   std::optional<Error> error;
   Offset base_offset{-1};
   int64_t log_append_time_ms = -1;  // set with message.timestamp.type=LogAppendTime
@@ -62,6 +71,7 @@ struct ProduceOutcome {
   std::vector<records::BadRecord> bad_records = {};  // of the batch, if the error is about such
   Duration disk{};                                   // from the append until the leader had synced it
   Duration replicas{};                               // from then until enough replicas had
+  std::optional<LogPlace> in_doubt = {};             // with an error: it was appended, and may yet be committed
 };
 
 // --- fetch --------------------------------------------------------------------------------------------------------

@@ -10,6 +10,6 @@ chronik_library(chronik_partition
           shard_archive.cc stored_batch.cc timestamp_search.cc topic_traffic.cc transaction_gate.cc write_pause.cc
   PUBLIC chronik_entries chronik_model chronik_metadata chronik_log chronik_stores chronik_sink chronik_replica chronik_cluster chronik_host)
 chronik_test(partition_test
-  SOURCES ack_queue_test.cc append_times_test.cc partition_state_test.cc partition_test.cc replica_lifecycle_test.cc
+  SOURCES ack_queue_test.cc append_times_test.cc early_acks_test.cc partition_state_test.cc partition_test.cc replica_lifecycle_test.cc
           gap_planner_test.cc internal_bytes_test.cc partition_series_test.cc segments_test.cc topic_traffic_test.cc
   LIBS chronik_partition chronik_test_log_store)

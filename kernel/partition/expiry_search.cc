@@ -68,7 +68,7 @@ void ExpirySearch::Run(Step step, Callback<Offset> done) {
 // --- by age
 
 int64_t ExpirySearch::OldestRetained() const {
-  return context_.executor.WallNow().time_since_epoch().count() - context_.settings.retention_ms;
+  return context_.AgreedNow().time_since_epoch().count() - context_.settings.retention_ms;
 }
 
 // The archive is looked at last, because local retention may move records there during the search.

@@ -22,11 +22,21 @@ void LogCleaner::LookLater(Duration delay) {
   if (stopped_) return;
   timer_ = shard_.executor.Schedule(delay, [this] {
     timer_ = 0;
-    Look();
+    Look(!shard_.confirm_configs);
   });
 }
 
-void LogCleaner::Look() {
+// A topic may have stopped being compacted without this node having heard of it.
+void LogCleaner::ConfirmConfigs() {
+  shard_.confirm_configs([this](const Status& confirmed) {
+    if (stopped_) return;
+    if (confirmed.ok()) return Look(true);
+    options_.memory->Release(shard_.id);
+    LookLater(options_.backoff);
+  });
+}
+
+void LogCleaner::Look(bool configs_are_current) {
   Partition* filthiest = nullptr;
   double most = 0;
   for (const auto& [group, partition] : shard_.partitions) {
@@ -41,6 +51,7 @@ void LogCleaner::Look() {
     options_.memory->Release(shard_.id);
     return LookLater(options_.backoff);
   }
+  if (!configs_are_current) return ConfirmConfigs();
   constexpr std::chrono::milliseconds kMemoryWait{100};
   const std::optional<uint64_t> map_bytes = options_.memory->Borrow(shard_.id, filthiest->compaction().MapBytes());
   if (!map_bytes) return LookLater(kMemoryWait);

@@ -30,7 +30,8 @@ class LogCleaner {
 
  private:
   void LookLater(Duration delay);
-  void Look();
+  void Look(bool configs_are_current);
+  void ConfirmConfigs();
 
   ShardState& shard_;
   Options options_;

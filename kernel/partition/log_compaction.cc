@@ -29,7 +29,8 @@ constexpr LogIndex kOnlyStatus{1};  // as CompactionStatus::wanted, it asks for 
 }  // namespace
 
 LogCompaction::LogCompaction(PartitionContext& context, const PartitionArchive& archive)
-    : executor_(context.executor),
+    : context_(context),
+      executor_(context.executor),
       name_(context.name()),
       replica_(context.replica),
       producers_(context.state.mutable_producers()),
@@ -64,7 +65,7 @@ void LogCompaction::Applied(const Entry& entry) {
   const bool is_batch = entry.meta.kind == raft::EntryKind::kData;
   if (!is_batch && entry.meta.kind != raft::EntryKind::kShare) return;
   const bool known = progress_.compacted != LogIndex{};
-  if (known && progress_.dirty_bytes == 0) progress_.dirty_since = executor_.WallNow();
+  if (known && progress_.dirty_bytes == 0) progress_.dirty_since = context_.AgreedNow();
   if (!known && is_batch && entry.meta.base_offset == replica_.first_offset()) BeginWith(entry);
   progress_.dirty_bytes += entry.meta.bytes;
 }
@@ -79,7 +80,7 @@ void LogCompaction::StartOver() {
 
 // With its own time: those who restart more often than a lag lasts would else never compact.
 void LogCompaction::BeginWith(const Entry& oldest) {
-  progress_.dirty_since = std::min(executor_.WallNow(), WallTime(std::chrono::milliseconds(oldest.max_timestamp)));
+  progress_.dirty_since = std::min(context_.AgreedNow(), WallTime(std::chrono::milliseconds(oldest.max_timestamp)));
 }
 
 void LogCompaction::FindOldest() {
@@ -162,7 +163,7 @@ double LogCompaction::Urgency() {
   if (!settings_.compact || pass_ || unreadable_ || !replica_.can_rewrite() || replica_.failed() || replica_.closing())
     return 0;
   if (replica_.damaged() || replica_.raft() == nullptr) return 0;  // until it is repaired, or has started
-  const WallTime now = executor_.WallNow();
+  const WallTime now = context_.AgreedNow();
   progress_.ExpireMarkers(settings_, now);
   SaveProgress();
   if (paused_ || executor_.Now() < again_ || archive_.holds_compaction()) return 0;
@@ -192,7 +193,7 @@ void LogCompaction::Run(Memory memory, Task done) {
   pass_ = std::make_unique<Pass>();
   pass_->memory = memory;
   pass_->done = std::move(done);
-  pass_->now = executor_.WallNow();
+  pass_->now = context_.AgreedNow();
   pass_->next = progress_.compacted;
   pass_->end = goal_;
   pass_->end_offset = progress_.compacted_offset;

@@ -114,6 +114,7 @@ class LogCompaction {
   void Advance(const Pass& pass);
   void Finish(const Status& status);
 
+  const PartitionContext& context_;
   Executor& executor_;
   const std::string name_;
   replica::Replica& replica_;

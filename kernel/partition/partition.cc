@@ -20,7 +20,7 @@ Partition::Partition(Executor& executor, log::LogStore& store, log::TailCache& c
       compaction_(context_, archive_),
       retention_(context_, replicas_, archive_, producers),
       reader_(context_, replicas_, archive_),
-      writer_(context_, replicas_, refused, cache, in_sync),
+      writer_(context_, replicas_, refused, cache, in_sync, options.leader_lease),
       replica_(executor, store, cache, *this, std::move(options), std::move(opened)) {
   retention_.OnSettings();
 }
@@ -117,7 +117,7 @@ void Partition::Apply(const log::Entry& entry) {
   reader_.OutdatePublished();
   compaction_.Applied(entry);
   retention_.OnApplied(entry);
-  const auto changes = context_.state.Apply(entry, context_.executor.WallNow());
+  const auto changes = context_.state.Apply(entry, context_.AgreedNow());
   // Only these entries can be of a newer format.
   if (!changes.ok() &&
       (kind == raft::EntryKind::kArchive || kind == raft::EntryKind::kShare || kind == raft::EntryKind::kLink))

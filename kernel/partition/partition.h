@@ -37,6 +37,9 @@ class Partition final : public replica::StateMachine {
   PartitionReader& reader() { return reader_; }
   PartitionWriter& writer() { return writer_; }
 
+  // The replica has failed because of what it read.
+  bool corrupt() const { return corrupt_; }
+
   void Receive(replica::PeerMessage message);
   // See replica.h.
   Status RecoverAlone(raft::RecoverAlone how);
@@ -60,7 +63,8 @@ class Partition final : public replica::StateMachine {
   void OnReadOnly() override { replicas_.OnReadOnly(); }
   void OnSoftState(const raft::SoftState& state) override { replicas_.OnSoftState(state); }
   void OnReady() override;
-  void OnFailed(const Error&) override {
+  void OnFailed(const Error& why) override {
+    corrupt_ = why.code == ErrorCode::kCorrupt;
     archive_.StopArchiving();
     context_.events.OnFailed(context_.ref.group);
   }
@@ -80,6 +84,7 @@ class Partition final : public replica::StateMachine {
   void OnRoundTrip(Duration took) override { context_.metrics.OnRoundTrip(took); }
   void OnAppendFailed(bool rejected) override { context_.metrics.OnAppendFailed(rejected); }
 
+  bool corrupt_ = false;
   // Each part uses only those before it, and the replica.
   PartitionContext context_;
   ReplicaSet replicas_;

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "kernel/metadata/topic_config.h"
+#include "kernel/partition/agreed_clock.h"
 #include "kernel/partition/partition_events.h"
 #include "kernel/partition/partition_state.h"
 #include "kernel/partition/raft_metrics.h"
@@ -24,6 +25,8 @@ struct PartitionContext {
     return state.producers().transactions().LastStableOffset(replica.high_watermark());
   }
   Offset last_stable_offset() const { return std::max(state.log_start(), first_undecided_offset()); }
+  // The time by which things expire.
+  WallTime AgreedNow() const { return agreed_clock != nullptr ? agreed_clock->Now(executor) : executor.WallNow(); }
   TopicTraffic& traffic() { return *(topic_traffic ? topic_traffic : topic_traffic = metrics.traffic().Of(topic)); }
 
   Executor& executor;
@@ -35,6 +38,7 @@ struct PartitionContext {
   metadata::TopicSettings settings;
   PartitionState state;
   RetentionState retention = {};
+  const AgreedClock* agreed_clock = nullptr;
   std::shared_ptr<TopicTraffic> topic_traffic =
       nullptr;                // from the first client on, so that idle topics have no series
   uint64_t client_bytes = 0;  // written and read at this leader since the balancer's last sample

@@ -6,6 +6,7 @@
 #include "kernel/base/activity.h"
 #include "kernel/base/async.h"
 #include "kernel/base/log.h"
+#include "kernel/base/mutation.h"
 #include "kernel/health/conditions.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/partition/linked_log.h"
@@ -68,14 +69,24 @@ void PartitionManager::Start() {
 
 void PartitionManager::RetainLater() {
   retention_timer_.Start(with_.settings.retention_check_interval, [this] {
-    NameActivity("retention");
-    uint64_t log_bytes = 0;  // of the node, if the other shards hold as much
-    for (const auto& [group, partition] : shard_.partitions)
-      log_bytes += partition->replica().log_bytes() * with_.shard_count;
-    for (const auto& [group, partition] : shard_.partitions)
-      partition->retention().Retain(slots_.at(group).store->catch_up_room().IsCrowdedBy(log_bytes));
-    RetainLater();
+    if (!shard_.confirm_configs || CHRONIK_MUTANT(retention_trusts_old_configs)) return Retain(true);
+    shard_.confirm_configs([this](const Status& confirmed) {
+      if (!stopping_) Retain(confirmed.ok());
+    });
   });
+}
+
+void PartitionManager::Retain(bool configs_are_current) {
+  NameActivity("retention");
+  uint64_t log_bytes = 0;  // of the node, if the other shards hold as much
+  for (const auto& [group, partition] : shard_.partitions)
+    log_bytes += partition->replica().log_bytes() * with_.shard_count;
+  for (const auto& [group, partition] : shard_.partitions) {
+    Retention& retention = partition->retention();
+    configs_are_current ? retention.Retain(slots_.at(group).store->catch_up_room().IsCrowdedBy(log_bytes))
+                        : retention.FreeDeleted();
+  }
+  RetainLater();
 }
 
 void PartitionManager::Apply(const std::vector<GroupId>& removed, std::vector<model::LocalReplica> assigned) {
@@ -115,6 +126,7 @@ void PartitionManager::Stop(Task done) {
   scrubber_.Stop();
   tier_prober_.Stop();
   retention_timer_.Cancel();
+  stopping_ = true;
   if (archive_) archive_->Stop();
   stopped_ = std::move(done);
   FinishStop();
@@ -207,6 +219,7 @@ PartitionManager::Condition PartitionManager::Inspect() {
   condition.hanging_transaction = FindHangingTransaction();
   for (const auto& [group, partition] : shard_.partitions) {
     const replica::Replica& replica = partition->replica();
+    if (replica.damaged() || partition->corrupt()) condition.damaged.insert(group);
     if (replica.failed() || replica.damaged()) {
       condition.faults[group] = model::ReplicaFault::kFailed;
     } else if (replica.writes_refused() || (!hung_.empty() && hung_.contains(slots_.at(group).store))) {
@@ -221,6 +234,7 @@ PartitionManager::Condition PartitionManager::Inspect() {
   if (slots_.size() == shard_.partitions.size()) return condition;
   for (const auto& [group, slot] : slots_) {
     if (slot.lifecycle.failed()) {
+      if (slot.corrupt) condition.damaged.insert(group);
       condition.faults[group] = model::ReplicaFault::kFailed;
     } else if (shard_.Find(group) == nullptr) {
       condition.opening = true;
@@ -307,6 +321,7 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
       archive_.get());
   ++with_.metrics.held();
   ++*with_.settings.groups.replicas;
+  partition->context().agreed_clock = &shard_.agreed_clock;
   partition->replicas().SetMembers(assignment);
   partition->writer().AskAboutTransactions(shard_.id, with_.transactions);
   if (settings.fetch_from_followers) partition->reader().ServeFollowerReads();
@@ -334,6 +349,7 @@ void PartitionManager::OnFailed(GroupId group, const Error& error) {
   const model::LocalReplica& assignment = *slots_.at(group).assignment;
   const std::string name = "partition " + assignment.topic + "-" + std::to_string(assignment.ref.partition.value);
   CHRONIK_LOG(kError) << name << " cannot be opened: " << error;
+  slots_.at(group).corrupt = error.code == ErrorCode::kCorrupt;
   if (error.code == ErrorCode::kNotFound) {  // its store is offline; OnStoreState tries again
     with_.events.OnFailed(group);
     return Step(group, Input::kFailed);

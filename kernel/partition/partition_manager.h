@@ -90,6 +90,7 @@ class PartitionManager {
   struct Condition {
     bool opening = false;  // some replica does not take part in its group yet
     std::map<GroupId, model::ReplicaFault> faults;
+    std::set<GroupId> damaged;                          // of those: the ones whose data is at fault
     std::optional<model::Finding> hanging_transaction;  // the first one in a partition that this node leads
   };
   Condition Inspect();
@@ -105,6 +106,7 @@ class PartitionManager {
     std::unique_ptr<log::OpenedGroup> log;  // between opening the log and starting the replica
     stores::Store* store = nullptr;         // while the log is open
     health::TransactionWatch transactions;
+    bool corrupt = false;  // the reason why it has failed to open
   };
 
   void Step(GroupId group, Input input);
@@ -117,6 +119,7 @@ class PartitionManager {
   void DeleteLog(GroupId group);
   std::optional<model::Finding> FindHangingTransaction();
   void RetainLater();
+  void Retain(bool configs_are_current);
   void FinishStop();
 
   ShardState& shard_;
@@ -132,6 +135,7 @@ class PartitionManager {
   std::unique_ptr<LogMove> move_;
   Timer retry_timer_;
   Timer retention_timer_;
+  bool stopping_ = false;
   Task stopped_;
 };
 

@@ -72,14 +72,16 @@ records::ValidationLimits LimitsOfTopic(const PartitionContext& context, bool zs
 }  // namespace
 
 PartitionWriter::PartitionWriter(PartitionContext& context, const ReplicaSet& replicas, const RefusedBatches& refused,
-                                 const log::TailCache& cache, const replica::InSyncReplicas::Limits& in_sync)
+                                 const log::TailCache& cache, const replica::InSyncReplicas::Limits& in_sync,
+                                 Duration leader_lease)
     : context_(context),
       replica_(context.replica),
       replicas_(replicas),
       refused_(refused),
       cache_(cache),
       writes_(WriteLimits(in_sync)),
-      resume_timer_(context.executor) {}
+      resume_timer_(context.executor),
+      early_acks_(leader_lease) {}
 
 model::ProduceOutcome PartitionWriter::Refusal(Error error) const {
   return {.error = std::move(error),
@@ -405,23 +407,15 @@ void PartitionWriter::Append(Bytes records, const records::BatchInfo& info, mode
   proposal.body = std::move(records);
 
   const Offset base_offset = replica_.log_end_offset();
-  // Shared by the two ways out: refused at once, or answered later.
-  const auto appended = std::make_shared<Appended>(Appended{std::move(done), context_.executor.Now()});
-  const auto answer = [this, appended](model::ProduceOutcome outcome) {
-    appended->Answer(std::move(outcome), context_.executor.Now());
-  };
-  const bool all = acks == model::Acks::kAll && !CHRONIK_MUTANT(acks_before_commit);
-  const auto wait = all ? replica::WaitFor::kCommitted : replica::WaitFor::kDurable;
-  const auto proposed = replica_.Propose(
-      std::move(proposal), wait,
-      [this, all, answer, base_offset, log_append_time_ms, begun = appended->begun](const Status& status) {
-        if (!status.ok()) return answer(Refusal(AfterAppend(status.error(), replica_.Alone())));
-        if (!all) return answer(Accepted(base_offset, log_append_time_ms));
-        context_.metrics.OnCommitted(context_.executor.Now() - begun);
-        Acknowledge(Accepted(base_offset, log_append_time_ms), answer);
-      });
-  if (!proposed.ok()) return answer(Refusal(proposed.error()));
-  if (all && !replica_.Alone()) {
+  const model::LogPlace place{base_offset, static_cast<int32_t>(replica_.soft_state().term.value)};
+  // Shared by the ways out: refused at once, answered early, or answered when it is decided.
+  const auto appended =
+      std::make_shared<Appended>(Appended{std::move(done), acks, place, log_append_time_ms, context_.executor.Now()});
+  const auto wait = CHRONIK_MUTANT(acks_before_commit) ? replica::WaitFor::kDurable : replica::WaitFor::kCommitted;
+  const auto proposed = replica_.Propose(std::move(proposal), wait,
+                                         [this, appended](const Status& status) { OnDecided(appended, status); });
+  if (!proposed.ok()) return appended->Answer(Refusal(proposed.error()), context_.executor.Now());
+  if (!replica_.Alone()) {
     appended->index = replica_.raft()->last_index();
     unsynced_.push_back(appended);
   }
@@ -435,17 +429,48 @@ void PartitionWriter::Append(Bytes records, const records::BatchInfo& info, mode
   context_.traffic().produced_records += static_cast<uint64_t>(info.record_count);
 }
 
+void PartitionWriter::OnDecided(const std::shared_ptr<Appended>& batch, const Status& status) {
+  const Instant now = context_.executor.Now();
+  if (!status.ok()) {
+    if (!batch->done) return context_.metrics.OnStrayBatch(StrayFate::kUnknown);
+    model::ProduceOutcome refusal = Refusal(AfterAppend(status.error(), replica_.Alone()));
+    refusal.in_doubt = batch->place;
+    return batch->Answer(std::move(refusal), now);
+  }
+  early_acks_.OnCommitted(batch->begun, now - std::min(batch->durable, now));
+  if (!batch->done) return;
+  model::ProduceOutcome accepted = Accepted(batch->place.offset, batch->log_append_time_ms);
+  if (batch->acks != model::Acks::kAll || CHRONIK_MUTANT(acks_before_commit))
+    return batch->Answer(std::move(accepted), now);
+  context_.metrics.OnCommitted(now - batch->begun);
+  Acknowledge(std::move(accepted), [this, batch](model::ProduceOutcome outcome) {
+    batch->Answer(std::move(outcome), context_.executor.Now());
+  });
+}
+
 void PartitionWriter::Appended::Answer(model::ProduceOutcome outcome, Instant now) {
   outcome.disk = std::min(durable, now) - begun;
   outcome.replicas = now - begun - outcome.disk;
   std::exchange(done, nullptr)(std::move(outcome));
 }
 
+// In a task of its own: the answer may bring the client's next batch, and the replica is in the middle of a step.
+void PartitionWriter::AnswerEarly(const std::shared_ptr<Appended>& batch) {
+  context_.executor.Post([batch, accepted = Accepted(batch->place.offset, batch->log_append_time_ms)]() mutable {
+    if (batch->done) batch->Answer(std::move(accepted), batch->durable);
+  });
+}
+
 void PartitionWriter::OnDurable(LogIndex index) {
   if (unsynced_.empty()) return;
   const Instant now = context_.executor.Now();
-  for (; !unsynced_.empty() && unsynced_.front()->index <= index; unsynced_.pop_front())
-    unsynced_.front()->durable = now;
+  const bool early = early_acks_.Allowed(now) || CHRONIK_MUTANT(deposed_leader_acknowledges);
+  while (!unsynced_.empty() && unsynced_.front()->index <= index) {
+    const std::shared_ptr<Appended> batch = std::move(unsynced_.front());
+    unsynced_.pop_front();
+    batch->durable = now;
+    if (early && batch->acks != model::Acks::kAll) AnswerEarly(batch);
+  }
   unsynced_.ReleaseIfEmpty();
 }
 
@@ -488,6 +513,7 @@ void PartitionWriter::OnHighWatermark(Offset high_watermark) {
 
 void PartitionWriter::OnPendingLost() {
   gaps_.Clear();
+  early_acks_.OnLeadershipLost();
   unsynced_ = {};
   writes_.OnUncommittedLost();
   ResumeWrites();

@@ -10,6 +10,7 @@
 
 #include "kernel/model/transaction_requests.h"
 #include "kernel/partition/ack_queue.h"
+#include "kernel/partition/early_acks.h"
 #include "kernel/partition/held_batches.h"
 #include "kernel/partition/open_gaps.h"
 #include "kernel/partition/refused_batches.h"
@@ -23,7 +24,7 @@ namespace chronik::partition {
 class PartitionWriter {
  public:
   PartitionWriter(PartitionContext& context, const ReplicaSet& replicas, const RefusedBatches& refused,
-                  const log::TailCache& cache, const replica::InSyncReplicas::Limits& in_sync);
+                  const log::TailCache& cache, const replica::InSyncReplicas::Limits& in_sync, Duration leader_lease);
 
   // Whom to ask about transactions that write here for the first time. Without it they are refused.
   void AskAboutTransactions(ShardId here, TransactionCoordinators& coordinators) {
@@ -65,7 +66,10 @@ class PartitionWriter {
   struct Appended {
     void Answer(model::ProduceOutcome outcome, Instant now);
 
-    Callback<model::ProduceOutcome> done;
+    Callback<model::ProduceOutcome> done;  // null after an early answer
+    model::Acks acks;
+    model::LogPlace place;
+    int64_t log_append_time_ms = -1;
     Instant begun;
     Instant durable = Instant::max();
     LogIndex index = {};
@@ -91,6 +95,8 @@ class PartitionWriter {
   bool MayBegin(const records::BatchInfo& info, const model::ProduceTransaction& transaction,
                 Callback<model::ProduceOutcome>& done);
   void Append(Bytes records, const records::BatchInfo& info, model::Acks acks, Callback<model::ProduceOutcome> done);
+  void AnswerEarly(const std::shared_ptr<Appended>& batch);
+  void OnDecided(const std::shared_ptr<Appended>& batch, const Status& status);
   void AnswerWhenCommitted(Offset base_offset, model::Acks acks, Callback<model::ProduceOutcome> done);
   void FailAcks();
   void Acknowledge(model::ProduceOutcome outcome, Callback<model::ProduceOutcome> done);
@@ -107,6 +113,7 @@ class PartitionWriter {
   Timer resume_timer_;
   AckQueue acks_;
   OpenGaps gaps_;
+  EarlyAcks early_acks_;
   Ring<std::shared_ptr<Appended>> unsynced_;  // those that wait for other replicas, too
 };
 

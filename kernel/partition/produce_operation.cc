@@ -66,7 +66,7 @@ Instant ProduceOperation::DeadlineFrom(Instant now) const {
 }
 
 // An answer to a queued request would let its client send more, and the queue would grow without bound. With acks=0 a
-// failure closes the connection and loses what the client has sent behind it.
+// failure ends the connection.
 bool ProduceOperation::IsOverdue(Instant now) const {
   return request_.acks != model::Acks::kNone && queued_.load() == 0 && deadline_.load() <= now;
 }
@@ -107,23 +107,41 @@ void ProduceOperation::Append(ShardState& shard, Partition* partition, size_t i)
   model::ProduceItem& item = request_.items[i];
   const auto answer = [self = shared_from_this(), i, &shard,
                        sent = SentBatch::Of(item.records)](model::ProduceOutcome outcome) {
-    if (outcome.error) {
+    if (outcome.error)
       shard.refused.Note(self->request_.items[i].partition.group, sent, outcome.error->code, shard.executor.Now());
-      self->BoundBadRecords(outcome.bad_records);
-    }
-    if (&shard == &self->home_) return self->Answered(i, std::move(outcome));
-    self->home_.executor.Post(
-        [self, i, outcome = std::move(outcome)]() mutable { self->Answered(i, std::move(outcome)); });
+    self->OnOutcome(shard, i, std::move(outcome));
   };
   if (partition != nullptr) {
-    partition->writer().Produce(std::move(item.records), request_.acks, request_.zstd_allowed, request_.transaction,
-                                answer, request_.sender);
+    // With acks=0 the item keeps its batch, which may have to be forwarded.
+    Bytes records = request_.acks == model::Acks::kNone ? item.records : std::move(item.records);
+    partition->writer().Produce(std::move(records), request_.acks, request_.zstd_allowed, request_.transaction, answer,
+                                request_.sender);
   } else {
     answer({.error = Error{ErrorCode::kNotLeader, "the partition is not open on this broker"},
             .base_offset = Offset(-1),
             .log_start_offset = Offset(-1),
             .leader = {}});
   }
+}
+
+// A stray batch keeps its request unanswered until it is forwarded, which bounds how many a connection can have.
+void ProduceOperation::OnOutcome(ShardState& shard, size_t item, model::ProduceOutcome outcome) {
+  if (outcome.error) BoundBadRecords(outcome.bad_records);
+  if (!outcome.misdirected() || request_.acks != model::Acks::kNone || request_.transaction.id || !shard.forward)
+    return AnswerAtHome(shard, item, std::move(outcome));
+  model::StrayBatch stray{request_.items[item].partition, std::move(request_.items[item].records),
+                          request_.zstd_allowed, request_.sender ? std::optional(*request_.sender) : std::nullopt,
+                          outcome.in_doubt};
+  shard.forward(std::move(stray), [self = shared_from_this(), &shard, item, outcome = std::move(outcome)]() mutable {
+    self->AnswerAtHome(shard, item, std::move(outcome));
+  });
+}
+
+void ProduceOperation::AnswerAtHome(const ShardState& shard, size_t item, model::ProduceOutcome outcome) {
+  if (&shard == &home_) return Answered(item, std::move(outcome));
+  home_.executor.Post([self = shared_from_this(), item, outcome = std::move(outcome)]() mutable {
+    self->Answered(item, std::move(outcome));
+  });
 }
 
 // For one request: it may name a partition any number of times.

@@ -29,6 +29,8 @@ class ProduceOperation : public std::enable_shared_from_this<ProduceOperation> {
   void Admit(ShardState& shard, size_t item);
   void OnWaited(const ShardState& shard);
   void Append(ShardState& shard, Partition* partition, size_t item);
+  void OnOutcome(ShardState& shard, size_t item, model::ProduceOutcome outcome);
+  void AnswerAtHome(const ShardState& shard, size_t item, model::ProduceOutcome outcome);
   Instant DeadlineFrom(Instant now) const;
   void BoundBadRecords(std::vector<records::BadRecord>& bad);
   void Answered(size_t item, model::ProduceOutcome outcome);

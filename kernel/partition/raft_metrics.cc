@@ -41,6 +41,8 @@ const char* NameOf(cluster::Method method) {
     case cluster::Method::kCopiedEnd: return "copied_end";
     case cluster::Method::kReplicaSizes: return "replica_sizes";
     case cluster::Method::kUndelete: return "undelete";
+    case cluster::Method::kMetadataCommit: return "metadata_commit";
+    case cluster::Method::kForwardBatch: return "forward_batch";
   }
   return "unknown";
 }
@@ -83,6 +85,13 @@ RaftMetrics::RaftMetrics(host::MetricsRegistry* registry, NodeId self)
           kRpcErrors, kRpcErrorsHelp,
           {{"rpc", NameOf(static_cast<cluster::Lane>(lane))}, {"error", full ? "queue full" : "not connected"}});
     }
+  }
+  constexpr std::array kFates = {"saved", "dropped", "unknown"};
+  for (size_t fate = 0; fate < kFates.size(); ++fate) {
+    stray_batches_.at(fate) = &registry_.Counter(
+        "chronik_stray_batches_total",
+        "Batches with acks=0, or acknowledged before their commit, whose broker turned out not to lead the partition",
+        {{"fate", kFates.at(fate)}});
   }
   leaders_ = registry_.GaugeFrom("chronik_raft_leader_count", "Partitions led by this node", node_,
                                  [state = state_] { return static_cast<double>(state->led.load()); });

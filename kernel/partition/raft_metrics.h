@@ -24,6 +24,9 @@
 
 namespace chronik::partition {
 
+// What became of a batch that its client takes for delivered, and whose broker did not lead the partition.
+enum class StrayFate : uint8_t { kSaved, kDropped, kUnknown };
+
 class RaftMetrics {
  public:
   // registry null: counted, and exported nowhere. Else it outlives this.
@@ -40,6 +43,7 @@ class RaftMetrics {
   void OnProducersForgotten(size_t count) {
     if (count > 0) producers_forgotten_.Add(static_cast<double>(count));
   }
+  void OnStrayBatch(StrayFate fate) { stray_batches_.at(static_cast<size_t>(fate))->Increment(); }
   void OnRoundTrip(Duration took) { append_latency_.Observe(Milliseconds(took)); }
   void OnCall(cluster::Method method, Duration took, const std::optional<Error>& error);
   void OnDropped(cluster::Lane lane, ErrorCode error);
@@ -75,6 +79,7 @@ class RaftMetrics {
   host::Metric& producers_forgotten_ =
       registry_.Counter("chronik_producers_evicted_total",
                         "Idle producers that a partition forgot early, to stay within the memory budget");
+  std::array<host::Metric*, 3> stray_batches_{};  // by StrayFate
   TopicTrafficTable traffic_{registry_};
   SeriesFamily installs_{registry_};
   // [lane][the queue was full]: a dead peer drops every frame, so nothing is looked up then.

@@ -24,6 +24,7 @@ replica::Options ReplicaOptions(const model::Settings& settings, ShardState& sha
   options.ticks = &shard.ticks;
   options.recovery = &shard.recovery;
   options.snapshot_retry_ticks *= settings.heartbeat_ticks;
+  options.leader_lease = settings.tick * settings.election_ticks / 2;
   options.raft.election_ticks = settings.election_ticks;
   options.raft.heartbeat_ticks = settings.heartbeat_ticks;
   options.raft.idle_heartbeat_ticks = IdleHeartbeatTicks(settings);

@@ -162,20 +162,24 @@ void Retention::SetStorePolicy() {
                                                  .erase_ms = erases_at_once_ ? 1 : segment_ms});
 }
 
+void Retention::FreeDeleted() {
+  LimitProducers();
+  CutOff();
+  CutOffArchived();
+  archive_.Wake();
+}
+
 void Retention::Retain(bool disk_almost_full) {
   const size_t expired =
-      context_.state.mutable_producers().Expire(context_.executor.WallNow(), producer_share_.pool().expiration);
+      context_.state.mutable_producers().Expire(context_.AgreedNow(), producer_share_.pool().expiration);
   const Offset tier_end = context_.retention.tier_end;
   context_.retention.segments.CloseIfExpired(context_.settings, NowMs());
   NoteTierEnd();
   // A restart would undo these changes, and no entry may come that causes a checkpoint.
   const bool changed = expired > 0 || context_.retention.tier_end != tier_end;
   if (changed && !replica_.closing() && !replica_.writes_refused()) replica_.SaveCheckpoint([](const Status&) {});
-  LimitProducers();
-  CutOff();
-  CutOffArchived();
+  FreeDeleted();
   DeleteDisabledTier();
-  archive_.Wake();
   expiry_.DropTruncated();
   if (expiry_.running() || !replica_.is_ready() || replica_.closing()) return;
   // Expired records are not worth an outage.

@@ -38,6 +38,8 @@ class Retention {
   // Called every so often: drops the segments that are older or more than is to be retained, if this replica leads. On
   // a disk that is almost full it drops single batches too.
   void Retain(bool disk_almost_full);
+  // The part of that which is right whatever the configs say by now: it drops only what is deleted or archived.
+  void FreeDeleted();
   // Applies the local retention of a tiered topic. With `all`, nothing that is archived stays on the disk.
   void CutOffArchived(bool all = false);
   // Truncates the log to its log start offset.
@@ -67,7 +69,7 @@ class Retention {
   void AwaitMarkers(Deletion deletion);
   void MoveLogStart(Offset to, log::DoneCallback done);
   bool KeepsState() const { return replica_.store().cluster_version() >= metadata::kSegmentsVersion; }
-  int64_t NowMs() const { return context_.executor.WallNow().time_since_epoch().count(); }
+  int64_t NowMs() const { return context_.AgreedNow().time_since_epoch().count(); }
   Offset ReleasedToTier() const;
   void NoteTierEnd();
   void DeleteDisabledTier();

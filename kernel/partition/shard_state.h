@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The data path of one shard: its partitions and the resources that they share. Only that shard's thread touches it,
-// except for `ends`.
+// except for `ends` and `agreed_clock`.
 #pragma once
 
+#include <functional>
 #include <list>
 #include <map>
 #include <memory>
@@ -12,6 +13,8 @@
 #include "kernel/base/timer.h"
 #include "kernel/log/tail_cache.h"
 #include "kernel/model/settings.h"
+#include "kernel/model/stray_batch.h"
+#include "kernel/partition/agreed_clock.h"
 #include "kernel/partition/partition.h"
 #include "kernel/partition/read_quota.h"
 #include "kernel/partition/refused_batches.h"
@@ -69,6 +72,12 @@ struct ShardState {
   log::TailCache cache;
   ReadQuota reads;
   PublishedEnds ends;
+  AgreedClock agreed_clock;
+  // These two are empty on a node without a cluster. They call back on this shard, never inside the call.
+  // Succeeds once the partitions here have all configs that were acknowledged before the call. Whatever deletes by a
+  // config asks first.
+  std::function<void(Callback<Status>)> confirm_configs;
+  std::function<void(model::StrayBatch, Task done)> forward;
   uint64_t fetches_begun = 0;
   records::ProducerPool& producers;
   std::unordered_map<GroupId, std::unique_ptr<Partition>> partitions;

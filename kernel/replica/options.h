@@ -28,6 +28,7 @@ struct Options {
   uint64_t checkpoint_every_bytes = 64 << 20;  // of applied entries: bounds what a restart has to read again
   std::chrono::milliseconds no_space_retry{1000};
   uint32_t snapshot_chunk_bytes = 1 << 20;
+  Duration leader_lease{};                    // half of the shortest election timeout
   uint32_t snapshot_retry_ticks = 10;         // an answer to a question for a chunk is overdue after so many
   uint64_t snapshot_max_bytes = 64ull << 20;  // a larger one is not pulled
   uint32_t replay_bytes = 1 << 20;            // of one read of entries to apply after a restart

@@ -41,6 +41,11 @@ Duration PeerWindows::Patience(NodeId to) const {
   return peers_.at(to).window.patience();
 }
 
+void PeerWindows::SetWriteTime(NodeId to, Duration time) {
+  const std::scoped_lock lock(mutex_);
+  peers_.try_emplace(to, bytes_max_).first->second.window.SetWriteTime(time);
+}
+
 void PeerWindows::SetCharge(Peer& peer, uint64_t number, uint64_t bytes) {
   if (peer.inflight_bytes > 0) --busy_peers_;
   peer.inflight_bytes += bytes - std::exchange(peer.charges[number], bytes);

@@ -38,6 +38,7 @@ class PeerWindows {
   void Acknowledged(Ticket ticket, Instant sent, const Clock& clock);
   void Release(Ticket ticket);
   Duration Patience(NodeId to) const;
+  void SetWriteTime(NodeId to, Duration time);
 
  private:
   struct Peer {

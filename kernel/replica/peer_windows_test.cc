@@ -98,5 +98,31 @@ TEST(WindowControllerTest, FillsAnyPathWithAShortQueueAlsoAfterItsRoundTripHasCh
   }
 }
 
+// A disk that takes all that waits in one round of two syncs. Returns its bytes per second.
+double FeedDisk(Duration sync, bool knows_it) {
+  WindowController window(32 << 20);
+  if (knows_it) window.SetWriteTime(sync);
+  std::deque<WindowController::Ack> flying;
+  uint64_t inflight = 0;
+  uint64_t written = 0;
+  for (Instant now; now < Instant(30s); flying.pop_front()) {
+    for (; inflight < window.bytes(); inflight += flying.back().bytes) {
+      const Instant begins = flying.empty() ? now : std::max(now, flying.front().received);
+      flying.push_back({now, begins + (flying.empty() ? 1 : 2) * sync, {}, window.message_bytes()});
+    }
+    WindowController::Ack& ack = flying.front();
+    ack.received = now = std::max(now, ack.received);
+    ack.wall_time = WallTime(std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch()));
+    ack.inflight_bytes = std::exchange(inflight, inflight - ack.bytes);
+    written += ack.bytes;
+    window.OnAck(ack);
+  }
+  return static_cast<double>(written) / 30;
+}
+
+TEST(WindowControllerTest, DoesNotTakeTheSyncsOfASlowDiskForAQueue) {
+  for (const Duration sync : {22ms, 60ms}) EXPECT_GT(FeedDisk(sync, true), 10 * FeedDisk(sync, false)) << sync / 1ms;
+}
+
 }  // namespace
 }  // namespace chronik::replica

@@ -3,7 +3,8 @@
 //
 // Live records share the link and the follower's disk with catch-up, so they wait behind whatever it has queued there.
 // The window is therefore steered by delay, as in FAST TCP: it settles where acknowledgements take kQueueTarget longer
-// than they do without a queue. That keeps the bottleneck busy at any rate and distance.
+// than they do without a queue. That keeps the bottleneck busy at any rate and distance. A disk takes what waits for
+// it in one sync, or in a few, which looks like a queue. So the target is never less than several of its syncs.
 //
 // The round trip without a queue changes with routes and load. To measure it anew, the window shrinks for one round
 // trip in every period. Periods follow the wall clock, so that all nodes that feed one follower empty the queue
@@ -38,6 +39,8 @@ class WindowController {
   // A message without an answer stops counting after this time, so that one stuck replica does not hold up the others.
   Duration patience() const;
 
+  // What the node's disk needs for one write.
+  void SetWriteTime(Duration time);
   void OnAck(const Ack& ack);
 
  private:
@@ -45,6 +48,7 @@ class WindowController {
 
   double bytes_max_;
   double bytes_ = 0;
+  Duration target_ = kQueueTarget;
   Duration latest_{0};
   // Round trips without a queue. The lower one counts, because a single one may have met a slow sync.
   Duration base_{0};

@@ -39,7 +39,8 @@ class ApiDispatcher final : public Dispatcher {
           switch (answer.kind) {
             case api::Answer::Kind::kReply: return responder.Reply(std::move(answer.frame), std::move(answer.source));
             case api::Answer::Kind::kNothing: return responder.NoReply();
-            case api::Answer::Kind::kClose: return responder.Close(std::move(answer.why));
+            case api::Answer::Kind::kClose:
+              return answer.hang_up ? responder.HangUp(std::move(answer.why)) : responder.Close(std::move(answer.why));
           }
         },
         std::move(request.origin));

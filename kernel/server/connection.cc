@@ -341,6 +341,15 @@ void Connection::TakeNoMore() {
   ArmTimer();
 }
 
+// Closing the socket would discard the requests that wait in it, and a client with acks=0 never repeats them.
+void Connection::HangUp(const std::string& why) {
+  if (hung_up_) return;
+  hung_up_ = SteadyClock::now();
+  state_.Refused(peer_, why);
+  boost::system::error_code ignored;
+  static_cast<void>(stream_.socket().shutdown(asio::ip::tcp::socket::shutdown_send, ignored));
+}
+
 void Connection::Dispatch(Bytes frame, bool large, std::optional<int> pipeline) {
   state_.requests->Increment();
   const uint64_t id = next_id_++;
@@ -388,6 +397,8 @@ void Connection::OnAnswer(uint64_t id, Responder::Kind kind, ByteChain response,
   size_t kept = evictable ? source->kept_bytes() : response.size();
   if (kind == Responder::Kind::kClose) {
     slot.end = why;
+  } else if (kind == Responder::Kind::kHangUp) {
+    slot.hang_up = why;
   } else if (kept > kReadAheadBytes && crowded) {
     slot.end = "no memory is left for an answer of " + std::to_string(response.size()) +
                " bytes (broker.memory_budget, broker.max_request_memory)";
@@ -411,11 +422,13 @@ void Connection::Write() {
   if (writing_ || closed_) return;
   while (!slots_.empty() && slots_.front().answered && !slots_.front().end && out_.size() < 64) {
     Slot& slot = slots_.front();
-    if (slot.source && out_.empty()) return WriteEvictable();
-    if (slot.source) break;
+    if (slot.hang_up && !out_.empty()) break;
+    if (slot.hang_up) HangUp(*slot.hang_up);
+    if (slot.source && out_.empty() && !hung_up_) return WriteEvictable();
+    if (slot.source && !hung_up_) break;
     large_in_out_ |= slot.large;
     out_charged_ += slot.charged;
-    if (!slot.response.empty()) out_.push_back(std::move(slot.response));
+    if (!slot.response.empty() && !hung_up_) out_.push_back(std::move(slot.response));
     slots_.pop_front();
   }
   if (out_.empty()) {
@@ -515,6 +528,7 @@ void Connection::OnTimer() {
     return Refuse("it did not authenticate within security.authentication_timeout");
   if (BlocksLobby()) return Refuse("it authenticates slowly while other clients wait for memory");
   if (Unread() > state_.limits.idle_timeout) return Refuse("it does not read its responses");
+  if (hung_up_ && now - *hung_up_ > state_.limits.partial_timeout) return Close();
   if (ending_ && !writing_) {
     const auto end = std::ranges::find_if(slots_, [](const Slot& slot) { return slot.end.has_value(); });
     return end == slots_.end() ? Close() : Refuse(*end->end);
@@ -523,7 +537,7 @@ void Connection::OnTimer() {
     return RefuseInTurn("half a request, and little or nothing more for too long");
   if (slots_.empty() && !writing_ && !throttled_ && now - last_activity_ > state_.limits.idle_timeout) return Close();
   if (state_.weights.crowded()) Followed();
-  rests_ = slots_.empty() && !writing_ && begin_ == end_;
+  rests_ = slots_.empty() && !writing_ && begin_ == end_ && !hung_up_;
   if (rests_) return WakeAt(last_activity_ + state_.limits.idle_timeout);
   ArmTimer();
   if (state_.bytes.load(std::memory_order_relaxed) > state_.limits.total_bytes_max) MakeWay();

@@ -51,6 +51,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::optional<std::string> end = {};          // the connection ends here, for this reason
     std::optional<int> pipeline = {};             // Dispatcher::PipelineOf
     std::unique_ptr<ResponseSource> source = {};  // set if the response is evictable
+    std::optional<std::string> hang_up = {};      // nothing is written from here on, for this reason
   };
 
   struct NextRequest {         // the one that begins the block
@@ -94,6 +95,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::chrono::duration<double> Unread() const;
   std::chrono::duration<double> UnreadKeepsMemory() const;
   void TakeNoMore();
+  void HangUp(const std::string& why);
   void RefuseInTurn(std::string why);   // after the answers to what was asked before
   void Refuse(const std::string& why);  // closes, and says so in the log
   bool Identified() const { return greeted_ && session_->identified(); }
@@ -129,6 +131,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool closed_ = false;
   bool draining_ = false;
   bool ending_ = false;  // draining because of the client; the last answers have limits.last_answers_timeout
+  std::optional<std::chrono::steady_clock::time_point> hung_up_;  // since when it only reads
   bool writing_ = false;
   bool rests_ = false;  // nothing is under way: only the idle timeout wakes it, or what arrives
   bool taking_frames_ = false;

@@ -20,7 +20,7 @@ namespace chronik::server {
 // connection.
 class Responder {
  public:
-  enum class Kind : uint8_t { kReply, kNothing, kClose };
+  enum class Kind : uint8_t { kReply, kNothing, kClose, kHangUp };
   using Sink = UniqueFunction<void(Kind, ByteChain, std::string, std::unique_ptr<ResponseSource>)>;
 
   explicit Responder(Sink sink) : sink_(std::move(sink)) {}
@@ -37,6 +37,8 @@ class Responder {
   void NoReply() { Fire(Kind::kNothing, {}, {}); }  // acks = 0
   // For what cannot be answered; `why` goes to the log.
   void Close(std::string why) { Fire(Kind::kClose, {}, std::move(why)); }
+  // Likewise, but only the direction to the client ends. Its further requests are dispatched, and not answered.
+  void HangUp(std::string why) { Fire(Kind::kHangUp, {}, std::move(why)); }
 
  private:
   void Fire(Kind kind, ByteChain response, std::string why, std::unique_ptr<ResponseSource> source = nullptr) {

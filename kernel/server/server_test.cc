@@ -50,6 +50,22 @@ TEST_F(ServerTest, OneConnectionTooManyIsClosedAndTheLogSaysWhichLimit) {
   EXPECT_EQ(a.Read(), "still here");
 }
 
+TEST_F(ServerTest, AfterAHangUpTheClientSeesTheEndAndWhatItHasSentIsStillDispatched) {
+  Start();
+  const Client client(port_);
+  ASSERT_TRUE(client.Ask("answered before") && client.Ask("misdirected"));
+  ASSERT_TRUE(requests_.Came(2));
+  OnShard(1, [&] { requests_.Take(1).HangUp("no leader"); });
+  Answer(0, "an answer");
+  EXPECT_EQ(client.Read(), "an answer");
+  EXPECT_TRUE(client.Closed());
+  for (const size_t i : {2U, 3U}) {
+    ASSERT_TRUE(client.Ask("alone and late"));
+    ASSERT_TRUE(requests_.Came(i + 1));
+    Answer(i, "never sent");
+  }
+}
+
 // The client is gone, though it might wait for its answer; the request may stay for long.
 TEST_F(ServerTest, AClosedConnectionGivesItsPlaceBackThoughItsRequestIsStillHeld) {
   Limits limits;

@@ -69,9 +69,9 @@ void RestoreSupervisor::Tick() {
   running_ = image.kept_topics().size() > 0;
   if (!running_) return Report("");
   if (!controller_.metadata().leads()) return OnSurveyed({});
+  const WallTime now = context_.shards.at(ShardId(0)).agreed_clock.Now(context_.executor);
   image.kept_topics().ForEach([&](const TopicId& id, const metadata::KeptTopicPtr& kept) {
-    if (kept->expires_at > context_.executor.WallNow() || commands_.size() >= kCommandsPerRound ||
-        !metadata::CheckPurge(image, {id}).ok())
+    if (kept->expires_at > now || commands_.size() >= kCommandsPerRound || !metadata::CheckPurge(image, {id}).ok())
       return;
     CHRONIK_LOG(kInfo) << "the archive of the deleted topic '" << kept->name << "' has expired";
     commands_.emplace_back(metadata::PurgeTopic{id});
