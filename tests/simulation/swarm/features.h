@@ -45,6 +45,10 @@ enum class Feature : uint8_t {
   kStoreFaults,  // one store fills, hangs, fails, or comes back empty or old
   kMoveCrashes,  // the power fails at each write of a move between stores
   kTightStores,  // more has to be copied than the stores have room for
+  kBrokenLink,   // lasts, beside a change of configs
+  kClockAhead,   // of a leader, by more than the retention
+  kSlowDisk,     // of a leader, until it has handed over
+  kShortStall,   // of a leader that takes records with acks=0 and acks=1
 
   // Operators' actions
   kConfigs,

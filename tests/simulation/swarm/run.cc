@@ -26,6 +26,11 @@ struct Scene {
 std::vector<Scene> DrawScenes(World& world) {
   std::vector<Scene> scenes = {{Feature::kLongAbsence, &LongAbsence},
                                {Feature::kSlowReturn, &SlowReturn},
+                               {Feature::kLongAbsence, &ReturnWithDeletedValue},
+                               {Feature::kBrokenLink, &BrokenLink},
+                               {Feature::kClockAhead, &ClockAhead},
+                               {Feature::kSlowDisk, &SlowDisk},
+                               {Feature::kShortStall, &ShortStall},
                                {Feature::kSinkOutage, &SinkOutage},
                                {Feature::kMissingSink, &MissingSink},
                                {Feature::kOtherSink, &OtherSink},

@@ -15,6 +15,13 @@ void SlowReturn(World& world, Traffic& traffic);
 void CorruptDisk(World& world, Traffic& traffic);
 void SinkOutage(World& world, Traffic& traffic);
 
+// half_broken_scenes.cc
+void BrokenLink(World& world, Traffic& traffic);
+void ClockAhead(World& world, Traffic& traffic);
+void SlowDisk(World& world, Traffic& traffic);
+void ShortStall(World& world, Traffic& traffic);
+void ReturnWithDeletedValue(World& world, Traffic& traffic);
+
 // store_scenes.cc
 void StoreFaults(World& world, Traffic& traffic);
 void MoveCrashes(World& world, Traffic& traffic);
