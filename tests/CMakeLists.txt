@@ -6,6 +6,7 @@
 # for the tests in Python. abi/: what the headers promise. sdk/: what is installed is enough to build a plugin. differential/: responses compared with Apache Kafka's. sinks/:
 # snapshot sinks against real servers. transports/: transports through Toxiproxy. cli/: chronikctl. bench/: what the ABI,
 # plugins and hot paths cost. age/: what grows with the history of a node. soak/: all features together, for a long time.
+# power_cuts/: brokers on ext4 and XFS that lose power.
 if(NOT CHRONIK_TESTS)
   return()
 endif()
@@ -127,6 +128,9 @@ foreach(transport IN ITEMS tcp thrift)
   endif()
 endforeach()
 chronik_python_test(large_sectors_test FILE cluster/large_sectors_test.py TIMEOUT 300 LABEL faults CONFIGURATION faults)
+if(TARGET transport_tcp AND TARGET snapshot_local AND TARGET chronikctl)
+  chronik_python_test(power_cut_test FILE power_cuts/power_cut_test.py TIMEOUT 1800 LABEL faults CONFIGURATION faults)
+endif()
 chronik_python_test(long_crash_test FILE cluster/crash_test.py TIMEOUT 900 LABEL faults CONFIGURATION faults)
 if(TARGET transport_tcp)
   chronik_python_test(store_moves_test FILE cluster/storage_test.py TIMEOUT 600 LABEL cluster TESTS Moves)
