@@ -4,6 +4,7 @@ chronik_library(log_wal_core
   SOURCES bulk_writer.cc flush_mark.cc flusher.cc format.cc group.cc group_life.cc journal_pool.cc lane.cc locked_mapping.cc
     packed.cc parallel_loop.cc posix_file_system.cc read_cache.cc reader.cc recovery.cc rewrite.cc segment.cc segment_appender.cc
     eraser.cc lane_table.cc segment_copier.cc segment_loader.cc staging_pool.cc store.cc submit.cc trash.cc
+    flipped_bit.cc found_journal.cc frame_salvage.cc salvaged_file.cc
   PUBLIC chronik_interfaces isal zstd Threads::Threads)
 set_target_properties(log_wal_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 chronik_plugin(log_wal SOURCES plugin.cc LIBS log_wal_core)
@@ -12,7 +13,8 @@ if(CHRONIK_TESTS)
   chronik_library(log_wal_rig SOURCES faulty_file_system.cc store_rig.cc PUBLIC log_wal_core)
   chronik_test(log_wal_bulk_test SOURCES bulk_test.cc read_cache_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_crash_test SOURCES crash_test.cc LIBS log_wal_rig)
-  chronik_test(log_wal_damage_test SOURCES damage_test.cc misplaced_record_test.cc LIBS log_wal_rig)
+  chronik_test(log_wal_damage_test SOURCES damage_test.cc damaged_files_test.cc frame_salvage_test.cc
+    misplaced_record_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_posix_file_system_test SOURCES locked_mapping_test.cc posix_file_system_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_store_test SOURCES store_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_lanes_test SOURCES journals_test.cc lanes_test.cc LIBS log_wal_rig)

@@ -360,13 +360,19 @@ TEST_F(BulkTest, ADamagedPayloadFailsItsReadAndIsRepaired) {
   CutPowerAndCheck();
 }
 
-TEST_F(BulkTest, MissingPayloadsRefuseTheStart) {
+TEST_F(BulkTest, MissingPayloadsFailTheirReadsAndAreRepaired) {
   Append(1, 2, 3000);
   rig_.reset();
   const std::string log = LastFile(".log");
   disk_->Put(log, disk_->Content(log).substr(0, 4096));
-  EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
-  EXPECT_NE(message_.find("entries 3 to 3 are missing"), std::string::npos) << message_;
+  Boot(QuietOptions());
+  ASSERT_EQ(rig_->host().warnings().size(), 1U);
+  EXPECT_NE(rig_->host().warnings()[0].find("entries 3 to 3 are missing"), std::string::npos);
+  ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+  std::vector<LogEntry> read;
+  EXPECT_EQ(rig_->Read(1, CHR_LOG_BY_INDEX, 3, 4, 1, 1, &read), CHR_E_CORRUPT);
+  ASSERT_EQ(rig_->Rewrite(1, {model_[1].entries[2]}), CHR_OK);
+  CutPowerAndCheck();
 }
 
 TEST_F(BulkTest, LeadersAreCachedAndFollowersForTwoSegmentsAfterAConsumerLagged) {

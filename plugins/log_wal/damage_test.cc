@@ -9,7 +9,25 @@
 namespace chronik_log_wal {
 namespace {
 
-using DamageTest = StoreTest;
+class DamageTest : public StoreTest {
+ protected:
+  // More than a checksum can correct. A second call undoes it.
+  void FlipTwoBits(const std::string& path, uint64_t position) {
+    for (const uint64_t at : {position, position + 1}) disk_->FlipBit(path, at);
+  }
+  void Kill() {
+    disk_->Disconnect();
+    rig_.reset();
+  }
+  bool HasWarned(const std::string& part) {
+    return std::ranges::any_of(rig_->host().warnings(), [&](const auto& w) { return w.find(part) != w.npos; });
+  }
+  uint64_t PositionOf(const std::string& bytes) { return disk_->Content(Journal().back()).find(bytes); }
+  chr_status ReadEntry(uint64_t index) {
+    std::vector<LogEntry> got;
+    return rig_->Read(1, CHR_LOG_BY_INDEX, static_cast<int64_t>(index), index + 1, 1, 0, &got);
+  }
+};
 
 TEST_F(DamageTest, ATornLastFrameIsDroppedAndTheRestStays) {
   ASSERT_TRUE(rig_->Open(1).ok());
@@ -18,7 +36,7 @@ TEST_F(DamageTest, ATornLastFrameIsDroppedAndTheRestStays) {
   Append(1, 1);
   disk_->Disconnect();
   rig_.reset();
-  disk_->FlipBit(Journal().back(), Frames(Journal().back()).back() + kFrameHeaderBytes + 20);
+  FlipTwoBits(Journal().back(), Frames(Journal().back()).back() + kFrameHeaderBytes + 20);
   Boot();
   ASSERT_EQ(rig_->host().warnings().size(), 1U);
   EXPECT_NE(rig_->host().warnings()[0].find("dropping the last commit"), std::string::npos);
@@ -27,34 +45,140 @@ TEST_F(DamageTest, ATornLastFrameIsDroppedAndTheRestStays) {
   ExpectImage(1);
 }
 
+TEST_F(DamageTest, AFlippedBitAnywhereInTheLastCommitOrTheFilesHeaderIsCorrected) {
+  ASSERT_TRUE(rig_->Open(1).ok());
+  Append(1, 3);
+  const chr_hard_state vote{9, 2, 0};
+  const auto entries = Continue(model_[1], 2, 30);
+  ASSERT_EQ(rig_->Wait(rig_->Append(1, entries, &vote)), CHR_OK);
+  model_[1].Append(entries);
+  model_[1].term = vote.term;
+  model_[1].vote = vote.vote;
+  Kill();
+  const auto sound = disk_->Copy();
+  const std::string path = Journal().back();
+  const uint64_t end = PositionOf(entries.back().payload) + entries.back().payload.size();
+  for (const auto& [from, to] : {std::pair<uint64_t, uint64_t>(0, kFileHeaderUsedBytes), {LastFrame(path), end}}) {
+    for (uint64_t at = from; at < to && !HasFailure(); ++at) {
+      SCOPED_TRACE(at);
+      disk_ = sound->Copy();
+      disk_->FlipBit(path, at);
+      ASSERT_NO_FATAL_FAILURE(Boot());
+      EXPECT_TRUE(HasWarned("corrected a flipped bit"));
+      ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+      ExpectImage(1);
+      rig_.reset();
+    }
+  }
+}
+
+TEST_F(DamageTest, ALastCommitThatIsDamagedAndNotTornKeepsItsPlaceInTheLog) {
+  ASSERT_TRUE(rig_->Open(1).ok());
+  Append(1, 1);
+  Append(1, 1, 13'000);
+  Kill();
+  const auto sound = disk_->Copy();
+  const uint64_t at = PositionOf(model_[1].entries.back().payload) + 6000;
+  for (const bool unreadable : {false, true}) {
+    disk_ = sound->Copy();
+    unreadable ? disk_->FailBlock(Journal().back(), at) : disk_->FlipBit(Journal().back(), at);
+    Boot();
+    EXPECT_TRUE(HasWarned("damaged entries"));
+    PowerCut();
+    ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+    EXPECT_EQ(ReadEntry(1), CHR_OK);
+    EXPECT_EQ(ReadEntry(2), CHR_E_CORRUPT);
+    ASSERT_EQ(rig_->Rewrite(1, {model_[1].entries.back()}), CHR_OK);
+    ExpectImage(1);
+    rig_.reset();
+  }
+}
+
+TEST_F(DamageTest, ALostSectorIsDamageOnlyIfALaterCommitShowsThatItWasSynced) {
+  ASSERT_TRUE(rig_->Open(1).ok());
+  for (int i = 0; i < 3; ++i) Append(1, 1, 3000);
+  Kill();
+  std::string content = disk_->Content(Journal().back());
+  for (const size_t i : {0, 2})
+    content.replace(PositionOf(model_[1].entries[i].payload) + 1000, kSectorBytes, kSectorBytes, '\0');
+  disk_->Put(Journal().back(), content);
+  disk_->LimitFiles("/groups/", 0);  // so that the entries are read from memory
+  Boot();
+  EXPECT_TRUE(HasWarned("dropping the last commit"));
+  ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+  EXPECT_EQ(rig_->group(1).state.last_index, 2U);
+  EXPECT_EQ(ReadEntry(1), CHR_E_CORRUPT);
+  EXPECT_EQ(ReadEntry(2), CHR_OK);
+}
+
+TEST_F(DamageTest, NoOlderCheckpointStandsInForADamagedOne) {
+  ASSERT_TRUE(rig_->Open(1).ok());
+  for (const char* blob : {"the older one", "the newer one"}) ASSERT_EQ(rig_->Wait(rig_->Checkpoint(1, blob)), CHR_OK);
+  rig_.reset();
+  FlipTwoBits(Journal().back(), PositionOf("the newer one"));
+  for (const bool reaches_its_file : {false, true}) {
+    disk_->LimitFiles(reaches_its_file ? "" : "/groups/", 0);
+    Restart();
+    while (reaches_its_file && Journal().size() > 1) std::this_thread::yield();
+    ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+    LogImage found;
+    EXPECT_EQ(rig_->ReadImage(1, &found), CHR_E_CORRUPT);
+  }
+}
+
+TEST_F(DamageTest, ReadsThatFailNowAndThenAreNoDamage) {
+  ASSERT_TRUE(rig_->Open(1).ok());
+  for (int i = 0; i < 60; ++i) Append(1, 2, 1000);
+  rig_.reset();
+  disk_->FailEveryNthRead(2);
+  Options idle = SmallOptions();
+  idle.recovery_bytes_max = UINT64_MAX;
+  disk_->LimitFiles("/journal/flushed", 0);  // which keeps the flusher from segments, whose failed reads are fatal
+  Boot(idle);
+  disk_->FailEveryNthRead(0);
+  EXPECT_FALSE(HasWarned("damaged"));
+  ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+  ExpectImage(1);
+}
+
+TEST_F(DamageTest, AJournalThatHasOnlyAVoteMayNotBeMissing) {
+  ASSERT_TRUE(rig_->Open(1, 1).ok());
+  const chr_hard_state vote{9, 2, 0};
+  ASSERT_EQ(rig_->Wait(rig_->Append(1, {}, &vote)), CHR_OK);
+  rig_.reset();
+  ASSERT_EQ(disk_->Mount()->Remove(Journal().back()), 0);
+  EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
+  EXPECT_NE(message_.find("lane 1 are missing"), std::string::npos) << message_;
+}
+
 TEST_F(DamageTest, NoFrameIsTornAfterACleanStop) {
   ASSERT_TRUE(rig_->Open(1).ok());
   Append(1, 3);
   rig_.reset();
   const uint64_t last = Frames(Journal().back()).back() + kFrameHeaderBytes + 20;
-  disk_->FlipBit(Journal().back(), last);
+  FlipTwoBits(Journal().back(), last);
   EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
-  disk_->FlipBit(Journal().back(), last);
+  FlipTwoBits(Journal().back(), last);
   Boot();
   ASSERT_TRUE(rig_->Open(1, 0, false).ok());
   ExpectImage(1);
 }
 
-TEST_F(DamageTest, AFlippedBitInTheMiddleIsCorruptionAndNothingIsTouched) {
+TEST_F(DamageTest, ALostFrameInTheMiddleIsCorruptionAndNothingIsTouched) {
   ASSERT_TRUE(rig_->Open(1).ok());
   for (int i = 0; i < 6; ++i) Append(1, 1);
   rig_.reset();
   const std::string path = Journal().back();
   for (const uint64_t in_frame : {uint64_t{1}, uint64_t{20}, kFrameHeaderBytes + uint64_t{30}}) {
     const uint64_t at = Frames(path)[2] + in_frame;
-    disk_->FlipBit(path, at);
+    FlipTwoBits(path, at);
     EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
     EXPECT_NE(message_.find(path), std::string::npos) << message_;
-    disk_->FlipBit(path, at);
+    FlipTwoBits(path, at);
   }
-  disk_->FlipBit(path, 40);  // the file's header
+  FlipTwoBits(path, 40);  // the file's header
   EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
-  disk_->FlipBit(path, 40);
+  FlipTwoBits(path, 40);
   Boot();
 }
 
@@ -68,7 +192,7 @@ TEST_F(DamageTest, TheOnlyFrameOfAFileThatIsNotTheLastMayNotBeMissing) {
   }
   rig_.reset();
   disk_->Put(first, content);  // the flusher may have dropped it by now
-  for (const uint64_t at : Frames(first)) disk_->FlipBit(first, at + 10);
+  for (const uint64_t at : Frames(first)) FlipTwoBits(first, at + 10);
   EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
   EXPECT_NE(message_.find(first), std::string::npos) << message_;
 }
@@ -156,7 +280,7 @@ TEST_F(DamageTest, RowsOfALaterHistoryThanTheJournalsAreCorruption) {
   AwaitFlusher();
   rig_.reset();
   const std::string path = Journal().back();
-  disk_->FlipBit(path, LastFrame(path) + 20);
+  FlipTwoBits(path, LastFrame(path) + 20);
   EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
   EXPECT_NE(message_.find(path), std::string::npos) << message_;
 }
@@ -173,7 +297,7 @@ TEST_F(DamageTest, ACheckpointOfALaterHistoryThanTheJournalsIsCorruption) {
   ASSERT_FALSE(disk_->Files("/checkpoint").empty());
   rig_.reset();
   const std::string path = Journal().back();
-  disk_->FlipBit(path, LastFrame(path) + 20);
+  FlipTwoBits(path, LastFrame(path) + 20);
   EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
   EXPECT_NE(message_.find(path), std::string::npos) << message_;
 }
@@ -186,7 +310,7 @@ TEST_F(DamageTest, TheStatesThatAFileBeginsWithAreNotTornOnceOlderFilesAreGone) 
   while (Journal().size() > 1) std::this_thread::yield();
   rig_.reset();
   const std::string path = Journal().back();
-  disk_->FlipBit(path, kFileHeaderBytes + 20);
+  FlipTwoBits(path, kFileHeaderBytes + 20);
   EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
 }
 
@@ -199,25 +323,28 @@ TEST_F(DamageTest, WhatAStartFoundIsNotTornLater) {
   Restart();
   rig_.reset();
   disk_->Put(path, content);  // the flusher may have dropped it by now
-  disk_->FlipBit(path, LastFrame(path) + 20);
+  FlipTwoBits(path, LastFrame(path) + 20);
   EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
   EXPECT_NE(message_.find(path), std::string::npos) << message_;
 }
 
-TEST_F(DamageTest, ADamagedMarkIsCorruptionAndAMissingOneIsNone) {
+TEST_F(DamageTest, ADamagedMarkCountsAsAMissingOne) {
   ASSERT_TRUE(rig_->Open(1).ok());
   Append(1, 1);
   Restart();
   rig_.reset();
   const std::string mark = "/data/journal/flushed";
   const std::string whole = disk_->Content(mark);
-  for (size_t at = 4; at < whole.size(); ++at) {
-    disk_->FlipBit(mark, at);
-    EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT) << at;
-    disk_->FlipBit(mark, at);
+  const auto sound = disk_->Copy();
+  for (size_t at = 4; at + 1 < whole.size(); ++at) {
+    FlipTwoBits(mark, at);
+    Boot();
+    EXPECT_TRUE(HasWarned(mark + " is damaged")) << at;
+    Restart();
+    EXPECT_FALSE(HasWarned(mark)) << at;
+    rig_.reset();
+    disk_ = sound->Copy();
   }
-  disk_->Put(mark, whole.substr(0, whole.size() - 1));
-  EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
   disk_->Put(mark, std::string(1, static_cast<char>(kFormatVersion + 1)) + whole.substr(1));
   EXPECT_EQ(RefusedStart(), CHR_E_UNSUPPORTED);
   ASSERT_EQ(disk_->Mount()->Remove(mark), 0);

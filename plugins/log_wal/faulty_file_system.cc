@@ -7,6 +7,8 @@
 
 namespace chronik_log_wal {
 
+constexpr uint64_t kBadBlockBytes = 4096;
+
 class FaultyFile final : public File {
  public:
   FaultyFile(std::shared_ptr<FaultyDisk> disk, uint64_t epoch, std::string path, FaultyDisk::InodePtr inode)
@@ -44,7 +46,10 @@ class FaultyFile final : public File {
     const std::scoped_lock lock(disk_->mutex_);
     if (disk_->dead_ || epoch_ != disk_->epoch_) return EIO;
     if (!disk_->unreadable_.empty() && path_.find(disk_->unreadable_) != std::string::npos) return EIO;
+    const auto bad = inode_->bad_blocks.lower_bound(position / kBadBlockBytes);
+    if (bad != inode_->bad_blocks.end() && *bad * kBadBlockBytes < position + size) return EIO;
     ++disk_->reads_;
+    if (disk_->failing_read_period_ != 0 && disk_->reads_ % disk_->failing_read_period_ == 0) return EIO;
     disk_->bytes_read_ += size;
     if (position + size > inode_->cache.size()) return ENODATA;
     inode_->cache.copy(static_cast<char*>(out), size, position);
@@ -205,6 +210,7 @@ class FaultyMount final : public FileSystem {
   int Name(const FaultyDisk::NameChange& change) {
     bool torn = false;
     if (const int error = disk_->Begin(epoch_, &torn)) return error;
+    if (!torn && !disk_->HasRoomFor(change)) return ENOSPC;
     disk_->Change(change);
     if (torn) disk_->Die();
     return torn ? EIO : 0;
@@ -267,6 +273,15 @@ int FaultyDisk::Write(Inode& inode, uint64_t position, std::string bytes, uint64
     for (uint64_t sector = position / kSectorBytes; sector * kSectorBytes < end; ++sector) inode.dirty.insert(sector);
   }
   return full ? ENOSPC : 0;
+}
+
+bool FaultyDisk::HasRoomFor(const NameChange& change) const {
+  if (change.added.empty()) return true;
+  if (change.removed.empty() && names_.size() >= names_max_) return false;
+  uint64_t needed = quirks.free_bytes_for_names;
+  if (needed == 0 || limit_ == 0) return true;
+  for (const auto& [name, inode] : names_) needed += inode->cache.size();
+  return needed <= limit_;
 }
 
 bool FaultyDisk::SyncFails(const std::string& path) {
@@ -456,6 +471,21 @@ void FaultyDisk::FailSync(const std::string& path_part) {
 void FaultyDisk::FailReads(const std::string& path_part) {
   const std::scoped_lock lock(mutex_);
   unreadable_ = path_part;
+}
+
+void FaultyDisk::FailBlock(const std::string& path, uint64_t position) {
+  const std::scoped_lock lock(mutex_);
+  names_.at(path)->bad_blocks.insert(position / kBadBlockBytes);
+}
+
+void FaultyDisk::FailEveryNthRead(uint64_t n) {
+  const std::scoped_lock lock(mutex_);
+  failing_read_period_ = n;
+}
+
+void FaultyDisk::LimitNames(size_t more) {
+  const std::scoped_lock lock(mutex_);
+  names_max_ = names_.size() + more;
 }
 
 void FaultyDisk::AwaitFailedSyncs(uint64_t count) {

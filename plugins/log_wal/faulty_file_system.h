@@ -46,6 +46,10 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   void FailSync(const std::string& path_part);
   void FailNextSync(bool fails = true);          // of any file
   void FailReads(const std::string& path_part);  // of such files with EIO from now on; an empty name: none
+  void FailBlock(const std::string& path,
+                 uint64_t position);  // reads of its 4 KiB, with EIO, as long as the file lives
+  void FailEveryNthRead(uint64_t n);  // with EIO; 0: none
+  void LimitNames(size_t more);       // only so many more files and directories fit
   // After so many changing operations every open fails with EMFILE, and so does a sync of a directory that is not held.
   void TakeDescriptors(uint64_t after = 0);
   void GiveDescriptors();
@@ -74,7 +78,8 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   uint64_t BytesWritten() const;    // so far, counting every block of 4 KiB that a write touched
   struct Quirks {
     std::atomic<bool> refuses_segment_removal{false};
-    std::atomic<bool> copies_on_write{false};  // an overwrite needs free space too
+    std::atomic<bool> copies_on_write{false};       // an overwrite needs free space too
+    std::atomic<uint64_t> free_bytes_for_names{0};  // making or renaming a file needs so much, as on XFS
   } quirks;
   std::atomic<uint64_t> uncached_segment_opens{0};
 
@@ -85,6 +90,7 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
     std::string cache;
     std::string platter;
     std::set<uint64_t> dirty;  // sectors
+    std::set<uint64_t> bad_blocks;
     bool directory = false;
     size_t descriptors = 0;
     bool written = false;  // since the last sync, or write-back of the whole file
@@ -102,6 +108,7 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   void Hold(Held what, const std::string& path_part);
   void PassGate(std::unique_lock<std::mutex>& lock, Held what, const std::string& path);
   int Write(Inode& inode, uint64_t position, std::string bytes, uint64_t size_max);
+  bool HasRoomFor(const NameChange& change) const;
   bool SyncFails(const std::string& path);
   void SyncInode(Inode& inode);
   void Misplace(const std::string& bytes);
@@ -120,6 +127,8 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   std::map<std::string, std::vector<NameChange>> unsynced_changes_;  // by directory, in order
   std::string failing_;
   std::string unreadable_;
+  uint64_t failing_read_period_ = 0;
+  size_t names_max_ = SIZE_MAX;
   uint64_t descriptors_until_ = UINT64_MAX;  // operation
   int next_write_back_ = 0;
   uint64_t reads_ = 0;

@@ -7,7 +7,9 @@
 
 #include "plugins/log_wal/bytes.h"
 #include "plugins/log_wal/file_system.h"
+#include "plugins/log_wal/flipped_bit.h"
 #include "plugins/log_wal/format.h"
+#include "plugins/log_wal/salvaged_file.h"
 
 namespace chronik_log_wal {
 namespace {
@@ -55,7 +57,8 @@ int FlushMark::Read(Sequences* out) const {
   // It got its name once it was whole.
   if (size < kHeadBytes + 4 || size > kSizeMax) return EBADMSG;
   std::vector<uint8_t> bytes(size);
-  if (const int error = file->ReadAt(0, bytes.data(), bytes.size())) return error;
+  if (const int error = SalvagedFile(file).ReadAt(0, bytes.data(), bytes.size())) return error;
+  (void)CorrectFlippedBit(bytes);
   return Decode(bytes, out);
 }
 

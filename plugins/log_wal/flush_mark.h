@@ -33,7 +33,7 @@ class FlushMark {
       : fs_(fs), directory_(journal_directory), path_(directory_ + "/flushed") {}
 
   const std::string& path() const { return path_; }
-  // An errno; EBADMSG: it is damaged; ENOTSUP: a newer build's. No file: no sequences.
+  // An errno; EBADMSG: it is damaged beyond one bit; ENOTSUP: a newer build's. No file: no sequences.
   int Read(Sequences* out) const;
   // Journals of earlier runs, as a start found them. Nothing is covered until they are in the mark.
   void Found(const Sequences& journals);

@@ -501,11 +501,13 @@ int Store::SyncDirectories(const Group& group) {
 // checkpoint := version:u32le crc32c(blob):u32le blob; written beside and renamed.
 int Store::WriteCheckpoint(const GroupPtr& group) {
   Buffer blob;
+  bool is_damaged = false;
   FlushMark::Frame changed_at;
   {
     const std::scoped_lock lock(group->mutex);
     if (!group->checkpoint || group->end == Group::End::kDestroyed) return 0;
     blob = *group->checkpoint;
+    is_damaged = group->checkpoint_is_damaged;
     changed_at = {{run_, group->state.lane}, group->changed_at};
   }
   if (const int error = mark_.Cover(changed_at)) return error;
@@ -515,7 +517,8 @@ int Store::WriteCheckpoint(const GroupPtr& group) {
   if (const int error = fs_->Open(path + ".new", true, &file)) return error;
   ByteWriter head;
   head.Put(kBaseFormatVersion);
-  head.Put(Crc32c(blob.data(), blob.size()));
+  const uint32_t crc = Crc32c(blob.data(), blob.size());
+  head.Put(is_damaged ? ~crc : crc);  // damage stays known
   std::vector<iovec> parts{{head.out().data(), head.out().size()}};
   if (blob.size() > 0) parts.push_back({blob.writable(), blob.size()});
   if (const int error = file->Truncate(0)) return error;

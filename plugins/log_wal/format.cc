@@ -268,15 +268,15 @@ std::vector<iovec> FrameBuilder::Finish(FrameHeader header) {
 
 namespace {
 
-// One record; `crc` runs over everything but payloads.
+// One record; `crc` runs over everything but payloads. With a `layout`, payloads are noted there instead of verified.
 class RecordDecoder {
  public:
-  RecordDecoder(ByteReader& in, const Buffer& body, uint32_t* crc)
-      : in_(in), body_(body), crc_(crc), covered_(in.position()) {}
+  RecordDecoder(ByteReader& in, const Buffer& body, uint32_t* crc, BodyLayout* layout = nullptr)
+      : in_(in), body_(body), crc_(crc), layout_(layout), covered_(in.position()) {}
 
   bool Decode(Record* record) {
-    const auto type = in_.Get<uint32_t>();
-    const auto flags = in_.Get<uint32_t>();
+    const uint32_t type = ShapeWord();
+    const uint32_t flags = ShapeWord();
     record->group = in_.Get<uint64_t>();
     if (type < static_cast<uint32_t>(RecordType::kAppend) || type > static_cast<uint32_t>(RecordType::kReference)) {
       return false;
@@ -310,8 +310,13 @@ class RecordDecoder {
   }
 
  private:
+  size_t position() const { return static_cast<size_t>(in_.position() - body_.data()); }
+  uint32_t ShapeWord() {
+    if (layout_ != nullptr) layout_->shape_words.push_back(position());
+    return in_.Get<uint32_t>();
+  }
   bool Entries(Record* record) {
-    const auto count = in_.Get<uint32_t>();
+    const uint32_t count = ShapeWord();
     if (count > in_.left() / kEntryHeaderBytes) return false;
     record->entries.reserve(count);
     for (uint32_t i = 0; i < count; ++i) {
@@ -327,12 +332,18 @@ class RecordDecoder {
     *crc_ = Crc32c(covered_, static_cast<size_t>(in_.position() - covered_), *crc_);
     covered_ = in_.position();
   }
+  // Its size and its checksum are the two words in front of it.
   bool Payload(size_t size, uint32_t expected, Buffer* out) {
     Cover();
+    if (layout_ != nullptr) layout_->size_words.push_back(position() - 2 * sizeof expected);
     const uint8_t* at = in_.Skip(size);
     covered_ = in_.position();
     if (!in_.ok() || at == nullptr) return false;
-    if (Crc32c(at, size) != expected && !CHRONIK_MUTANT(torn_frame_is_believed)) return false;
+    if (layout_ != nullptr) {
+      layout_->payloads.push_back({position() - size, size, expected});
+    } else if (Crc32c(at, size) != expected && !CHRONIK_MUTANT(torn_frame_is_believed)) {
+      return false;
+    }
     if (size > 0) *out = body_.Slice(static_cast<size_t>(at - body_.data()), size);
     return true;
   }
@@ -340,6 +351,7 @@ class RecordDecoder {
   ByteReader& in_;
   const Buffer& body_;
   uint32_t* crc_;
+  BodyLayout* layout_;
   const uint8_t* covered_;
 };
 
@@ -354,6 +366,16 @@ bool DecodeFrameBody(const FrameHeader& header, const Buffer& body, std::vector<
     out->push_back(std::move(record));
   }
   return in.left() == 0 && (crc == header.meta_crc || CHRONIK_MUTANT(torn_frame_is_believed));
+}
+
+BodyLayout ParseFrameBody(const FrameHeader& header, const Buffer& body) {
+  BodyLayout layout;
+  ByteReader in(body.data(), body.size());
+  for (uint32_t i = 0; i < header.record_count; ++i) {
+    if (!RecordDecoder(in, body, &layout.meta_crc, &layout).Decode(&layout.records.emplace_back())) return layout;
+  }
+  layout.is_complete = in.left() == 0;
+  return layout;
 }
 
 }  // namespace chronik_log_wal

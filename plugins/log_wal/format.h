@@ -22,7 +22,9 @@ inline constexpr uint32_t kReferenceClusterVersion = 2;  // allows that format
 inline constexpr uint32_t kGapFormatVersion = 4;         // adds gaps, merged segments and timestamp bounds in rows
 inline constexpr uint32_t kGapClusterVersion = 4;
 inline constexpr uint64_t kFrameAlign = 4096;
+inline constexpr uint64_t kSectorBytes = 512;
 inline constexpr uint64_t kFileHeaderBytes = 4096;
+inline constexpr size_t kFileHeaderUsedBytes = 52;  // up to the end of its checksum
 inline constexpr size_t kFrameHeaderBytes = 64;
 inline constexpr size_t kEntryHeaderBytes = 48;
 // No index, offset, run or number gets there, so that one may always be added.
@@ -93,6 +95,7 @@ EntryMeta GetEntryMeta(ByteReader& in);
 struct Entry {
   EntryMeta meta;
   Buffer payload;
+  bool is_damaged = false;  // a start found that the payload in the journal fails `meta.crc`
 };
 
 // Which files a group's log is in, and its ends. Birth, incarnation and residence come from one counter and never
@@ -137,6 +140,7 @@ struct Record {
   GroupState state;
   bool creates = false;  // the group did not exist before
   Buffer blob;           // kCheckpoint
+  bool blob_is_damaged = false;
 };
 
 // A frame under construction: record headers are gathered, payloads go between them by reference.
@@ -167,6 +171,24 @@ class FrameBuilder {
 // The records of a frame's body, their payloads as slices of `body`. False: it is damaged. An unknown record type is
 // damage too: a build that adds one raises the version in the file header.
 bool DecodeFrameBody(const FrameHeader& header, const Buffer& body, std::vector<Record>* out);
+
+// Where the parts of a body are, as far as it can be parsed. Nothing has been compared with a checksum.
+struct BodyLayout {
+  struct Payload {
+    size_t position;
+    size_t size;
+    uint32_t crc;  // that it should have
+  };
+  std::vector<Record> records;
+  std::vector<Payload> payloads;    // of entries and checkpoints, also empty ones
+  std::vector<size_t> size_words;   // the position of each payload's size, even if the payload does not fit
+  std::vector<size_t> shape_words;  // the positions of types, flags and counts
+  bool is_complete = false;         // the records fill the body exactly
+  uint32_t meta_crc = 0;            // that it has
+
+  bool Matches(const FrameHeader& header) const { return is_complete && meta_crc == header.meta_crc; }
+};
+BodyLayout ParseFrameBody(const FrameHeader& header, const Buffer& body);
 
 inline uint64_t AlignUp(uint64_t n) { return (n + kFrameAlign - 1) / kFrameAlign * kFrameAlign; }
 

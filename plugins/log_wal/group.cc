@@ -47,7 +47,10 @@ void Group::Apply(const Record& record, const Cut& cut) {
       to.first_offset = record.state.first_offset;
       return Clear(to);
     }
-    case RecordType::kCheckpoint: checkpoint = record.blob; return;
+    case RecordType::kCheckpoint:
+      checkpoint = record.blob;
+      checkpoint_is_damaged = record.blob_is_damaged;
+      return;
     case RecordType::kState:  // it moved here, or was sealed
       rewriting.sealed_index = state.last_index;
       state.lane = record.state.lane;

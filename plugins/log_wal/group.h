@@ -47,6 +47,7 @@ class Group {
   uint64_t gone_bytes = 0;                        // of payloads in the first one that lie in front of the log
   std::deque<Entry> tail;                         // from segments' end + 1 to last
   std::optional<Buffer> checkpoint;               // newer than the file
+  bool checkpoint_is_damaged = false;             // `checkpoint` failed its checksum in the journal
   std::optional<uint64_t> checkpoint_file_bytes;  // 0 if there is one that was not read yet
   uint64_t changed_at = 0;  // the last frame of its lane in this run that did more than add entries behind the last one
   uint64_t changes = 0;     // counts drops of suffixes and resets: a flush that raced one is void

@@ -20,6 +20,7 @@ struct JournalFile {
   std::set<uint64_t> groups;      // whose records it holds
   uint64_t referenced_bytes = 0;  // of payloads that its records refer to
   bool asked_for_next = false;
+  bool has_bad_block = false;        // a start could not read all of it, so it is not recycled
   uint64_t used_since = UINT64_MAX;  // JournalPool::epoch at the first frame ever written to it, of any use
   uint64_t retirement = 0;           // it is the n-th that the flusher got in this run
 

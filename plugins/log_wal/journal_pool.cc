@@ -164,7 +164,7 @@ int JournalPool::GiveBack(const JournalFile& file) {
   std::string name;
   {
     const std::scoped_lock lock(mutex_);
-    if (file.used_since >= epoch() && file.size == store_.options().journal_file_bytes &&
+    if (!file.has_bad_block && file.used_since >= epoch() && file.size == store_.options().journal_file_bytes &&
         free_.size() < kFreeFilesPerLane * lanes_)
       name = NewName();
   }

@@ -79,7 +79,8 @@ void TakeSegments(const Group& group, View* view) {
   view->birth = group.state.birth;
 }
 
-// With the group's mutex held. The tail's entries from the first match on, as far as the limits go.
+// With the group's mutex held. The tail's entries from the first match on, as far as the limits go. A damaged
+// one comes alone.
 std::vector<Entry> ReadTail(const Group& group, const chr_log_read& what, uint64_t end) {
   std::vector<Entry> out;
   auto at = group.tail.begin();
@@ -92,13 +93,23 @@ std::vector<Entry> ReadTail(const Group& group, const chr_log_read& what, uint64
   while (at != group.tail.end() && !IsMatch(what, at->meta)) ++at;
   uint64_t bytes = 0;
   for (; at != group.tail.end() && at->meta.first_index() < end; ++at) {
-    if (!out.empty() &&
-        (bytes + at->meta.size > what.max_bytes || (what.max_entries != 0 && out.size() >= what.max_entries)))
-      break;
+    const bool is_full =
+        bytes + at->meta.size > what.max_bytes || (what.max_entries != 0 && out.size() >= what.max_entries);
+    if (!out.empty() && (is_full || at->is_damaged)) break;
     bytes += at->meta.size;
     out.push_back(*at);
+    if (at->is_damaged) break;
   }
   return out;
+}
+
+bool BeginsDamaged(const std::vector<Entry>& entries) { return !entries.empty() && entries.front().is_damaged; }
+
+chr_status AnswerFromTail(const Group& group, const chr_log_read& what, uint64_t end, chr_log_slice* out) {
+  std::vector<Entry> entries = ReadTail(group, what, end);
+  if (BeginsDamaged(entries)) return CHR_E_CORRUPT;
+  *out = MakeSlice(std::move(entries));
+  return CHR_OK;
 }
 
 // The same read, beginning at an entry that was found by other means.
@@ -278,6 +289,7 @@ class ColdRead {
       if (!Refresh(error)) break;
       error = EAGAIN;
     }
+    if (error == 0 && BeginsDamaged(*entries)) return EBADMSG;
     return error == 0 && BeginsBehindKey(*entries) ? ERANGE : error;
   }
 
@@ -367,15 +379,11 @@ chr_status Store::Read(chr_log_group* handle, const chr_log_read& what, chr_log_
     const bool in_tail = group->segments.empty() || (what.by == CHR_LOG_BY_INDEX && key >= group->segmented_end()) ||
                          (what.by == CHR_LOG_BY_OFFSET && what.key >= group->segments.back()->next_offset);
     if (in_tail && what.by == CHR_LOG_BY_MAX_TIMESTAMP) {
-      if (const Entry* newest = NewestInTail(*group, view.end_index)) {
-        *out = MakeSlice(ReadTail(*group, FromIndex(what, newest->meta.index), view.end_index));
-      }
-      return CHR_OK;
+      const Entry* const newest = NewestInTail(*group, view.end_index);
+      if (newest == nullptr) return CHR_OK;
+      return AnswerFromTail(*group, FromIndex(what, newest->meta.index), view.end_index, out);
     }
-    if (in_tail) {
-      *out = MakeSlice(ReadTail(*group, what, view.end_index));
-      return CHR_OK;
-    }
+    if (in_tail) return AnswerFromTail(*group, what, view.end_index, out);
     TakeSegments(*group, &view);
   }
   if (what.by == CHR_LOG_BY_OFFSET) group->bytes_to_cache.store(2 * options_.segment_bytes);
@@ -395,6 +403,7 @@ Failure Store::Checkpoint(chr_log_group* handle, chr_buf* out) {
   {
     const std::scoped_lock lock(group.mutex);
     if (group.checkpoint) {
+      if (group.checkpoint_is_damaged) return {CHR_E_CORRUPT, "its checkpoint in the journal fails its checksum", 0};
       *out = Buffer(*group.checkpoint).Release();
       return {};
     }

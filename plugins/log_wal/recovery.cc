@@ -2,9 +2,8 @@
 #include "plugins/log_wal/recovery.h"
 
 #include <algorithm>
-#include <array>
+#include <atomic>
 #include <cerrno>
-#include <cstring>
 #include <iterator>
 #include <map>
 #include <tuple>
@@ -13,30 +12,17 @@
 #include "plugins/log_wal/mutation.h"
 
 namespace chronik_log_wal {
-namespace {
-
-Failure Io(const std::string& what, int error) {
-  return {error == ENOSPC ? CHR_E_NO_SPACE : CHR_E_IO, what + ": " + std::strerror(error), error};
-}
-
-// The advice is short, because chr_error cuts a message off at 231 bytes.
-Failure Corrupt(const std::string& what) {
-  return {CHR_E_CORRUPT, what + "; nothing was changed. See Corrupt data in docs/recovery.md", 0};
-}
-
-}  // namespace
 
 Failure Recovery::Run() {
+  if (Failure f = ReadMark(); !f.ok()) return f;
   if (Failure f = ReadFiles(); !f.ok()) return f;
   if (Failure f = CheckChains(); !f.ok()) return f;
   if (Failure f = CheckMark(); !f.ok()) return f;
-  if (Failure f = Replay(); !f.ok()) return f;
+  if (Failure f = OrderFrames(); !f.ok()) return f;
+  if (Failure f = ReplayAroundMissingEntries(); !f.ok()) return f;
   if (Failure f = CheckGroups(); !f.ok()) return f;
-  for (FoundFile& found : files_) {
-    if (found.unsound_frame) {
-      store_.host().Log(CHR_LOG_WARN, found.file.path + " at " + std::to_string(found.end) +
-                                          ": dropping the last commit, which is incomplete or damaged");
-    }
+  for (const std::string& warning : warnings_) store_.host().Log(CHR_LOG_WARN, warning);
+  for (FoundJournal& found : files_) {
     if (Failure f = MakeDurable(found); !f.ok()) return f;
   }
   if (const int error = store_.fs().SyncDirectory(store_.journal_directory()))
@@ -44,7 +30,7 @@ Failure Recovery::Run() {
   if (Failure f = RestoreJournaledRows(); !f.ok()) return f;
   uint64_t run = 0;
   FlushMark::Sequences ends;
-  for (const FoundFile& found : files_) {
+  for (const FoundJournal& found : files_) {
     run = std::max(run, found.file.header.run);
     if (found.last_frame() > 0) ends[{found.file.header.run, found.file.header.lane}] = found.last_frame();
   }
@@ -53,7 +39,7 @@ Failure Recovery::Run() {
   store_.next_number_ = number_max_ + 1;
   store_.pool_.AddFound(std::move(free_files_));
   store_.doomed_.assign(doomed_.begin(), doomed_.end());
-  for (FoundFile& found : files_) {
+  for (FoundJournal& found : files_) {
     found.file.ready = found.end;
     found.file.used_since = 0;
     // Others are used again. What is left of short lives may be many files, each with room for much more than it holds.
@@ -64,6 +50,16 @@ Failure Recovery::Run() {
   return {};
 }
 
+Failure Recovery::ReadMark() {
+  const std::string& path = store_.mark_.path();
+  const int error = store_.mark_.Read(&marked_);
+  if (error == ENOTSUP) return {CHR_E_UNSUPPORTED, path + " was written by a newer build", 0};
+  if (error != EBADMSG) return error == 0 ? Failure{} : Io(path, error);
+  marked_.clear();
+  warnings_.push_back(path + " is damaged, and is written anew");
+  return {};
+}
+
 Failure Recovery::ReadFiles() {
   std::vector<std::string> names;
   if (const int error = store_.fs().List(store_.journal_directory(), &names))
@@ -71,118 +67,51 @@ Failure Recovery::ReadFiles() {
   for (const std::string& name : names) {
     if (name.starts_with("free-")) free_files_.push_back(store_.journal_directory() + "/" + name);
     if (!name.starts_with("j-")) continue;
-    if (Failure f = ReadFile(name); !f.ok()) return f;
+    if (Failure f = ReadFile(name, names); !f.ok()) return f;
   }
   return {};
 }
 
-Failure Recovery::ReadFile(const std::string& name) {
-  FoundFile found;
-  const std::string path = store_.journal_directory() + "/" + name;
-  found.file.path = path;
-  if (const int error = store_.fs().Open(path, false, &found.file.file)) return Io(path, error);
-  if (const int error = found.file.file->Size(&found.file.size)) return Io(path, error);
-  // A file gets its name once its header is on disk, so a header that does not hold has been damaged since.
-  if (found.file.size < kFileHeaderBytes) return Corrupt(path + " is cut short");
-  std::string block(kFileHeaderBytes, '\0');
-  if (const int error = found.file.file->ReadAt(0, block.data(), block.size())) return Io(path, error);
-  uint32_t version = 0;
-  switch (DecodeFileHeader(reinterpret_cast<const uint8_t*>(block.data()), &found.file.header, &version)) {
-    case HeaderState::kValid: break;
-    case HeaderState::kDamaged: return Corrupt(path + ": its header is damaged");
-    case HeaderState::kNewer:
-      return {CHR_E_UNSUPPORTED,
-              path + " has format version " + std::to_string(version) + ", this build reads up to " +
-                  std::to_string(kFormatVersion) + "; start the newer build",
-              0};
-  }
-  if (JournalFileName(found.file.header) != name) return Corrupt(path + ": its header is another file's");
-  const FileHeader& header = found.file.header;
-  if (header.run > kCountMax || header.lane >= kLanesMax || header.first_frame == 0 || header.first_frame > kCountMax)
-    return Corrupt(path + ": no store counts up to its run, lane or first frame");
-  if (Failure f = ReadFrames(found); !f.ok()) return f;
-  files_.push_back(std::move(found));
-  return {};
-}
-
-Failure Recovery::ReadFrames(FoundFile& found) {
-  const uint64_t size = found.file.size;
-  uint64_t at = kFileHeaderBytes;
-  while (at < size) {
-    std::array<uint8_t, kFrameHeaderBytes> head{};
-    if (const int error = found.file.file->ReadAt(at, head.data(), std::min<uint64_t>(head.size(), size - at)))
-      return Io(found.file.path, error);
-    if (size - at < kFrameHeaderBytes) {
-      found.ends_in_frame = head[0] != 0;
-      break;
-    }
-    const auto header = DecodeFrameHeader(head.data(), found.file.header.file_id);
-    if (!header || header->sequence != found.file.header.first_frame + found.frames.size()) break;
-    found.ends_in_frame = header->body_bytes > size - at - kFrameHeaderBytes;
-    if (found.ends_in_frame) break;
-    Buffer body = Buffer::Allocate(header->body_bytes);
-    if (const int error = found.file.file->ReadAt(at + kFrameHeaderBytes, body.writable(), body.size()))
-      return Io(found.file.path, error);
-    std::vector<Record> records;
-    found.unsound_frame = !DecodeFrameBody(*header, body, &records);
-    if (found.unsound_frame) break;
+Failure Recovery::ReadFile(const std::string& name, const std::vector<std::string>& names) {
+  FoundJournal found;
+  if (Failure f = found.Open(store_.fs(), store_.journal_directory(), name); !f.ok()) return f;
+  FileHeader next = found.file.header;
+  ++next.sequence;
+  const auto mark = marked_.find({next.run, next.lane});
+  uint64_t durable = mark == marked_.end() ? 0 : mark->second;
+  if (std::ranges::binary_search(names, JournalFileName(next))) durable = UINT64_MAX;  // that one began after a sync
+  const auto count = [&](const Frame& frame, const std::vector<Record>& records) -> Failure {
     for (const Record& record : records) {
       if (record.type == RecordType::kState)
         last_residences_[record.group] = std::max(last_residences_[record.group], record.state.residence);
       if (record.type != RecordType::kReference) continue;
       if (found.file.header.version < kReferenceFormatVersion)
-        return Corrupt(found.file.path + " at " + std::to_string(at) + ": a record is newer than the file's version");
+        return Corrupt(found.Place(frame.position) + ": a record is newer than the file's version");
       ++references_[record.group].left;
     }
-    found.frames.push_back({at, *header});
-    at = found.frames.back().end();
-  }
-  found.end = std::min(at, size);
-  found.ends_in_frame |= size < at;
-  return FindSyncedFrameBehind(found);
-}
-
-// A frame tells up to where the journal was synced when it was written: a damaged one below that is no torn write.
-Failure Recovery::FindSyncedFrameBehind(FoundFile& found) {
-  const uint64_t expected = found.file.header.first_frame + found.frames.size();
-  Buffer block = Buffer::Allocate(256 * kFrameAlign);
-  for (uint64_t from = found.end; from < found.file.size; from += block.size()) {
-    const uint64_t bytes = std::min<uint64_t>(block.size(), found.file.size - from);
-    if (const int error = found.file.file->ReadAt(from, block.writable(), bytes)) return Io(found.file.path, error);
-    for (uint64_t at = 0; at + kFrameHeaderBytes <= bytes; at += kFrameAlign) {
-      const auto header = DecodeFrameHeader(block.data() + at, found.file.header.file_id);
-      found.later_frames |= header && header->sequence > expected && header->durable_sequence >= expected;
-    }
-  }
-  return {};
-}
-
-// `bytes` gets the frame with its header and padding.
-Failure Recovery::ReadAgain(const FoundFile& found, const Frame& frame, Buffer* bytes, std::vector<Record>* records) {
-  *bytes = Buffer::Allocate(std::min(frame.end(), found.end) - frame.position);
-  if (const int error = found.file.file->ReadAt(frame.position, bytes->writable(), bytes->size()))
-    return Io(found.file.path, error);
-  if (DecodeFrameHeader(bytes->data(), found.file.header.file_id) &&
-      DecodeFrameBody(frame.header, bytes->Slice(kFrameHeaderBytes, frame.header.body_bytes), records))
     return {};
-  return Io(found.file.path + " at " + std::to_string(frame.position) + " reads differently every time", EIO);
+  };
+  if (Failure f = found.ReadFrames(durable, count); !f.ok()) return f;
+  warnings_.insert(warnings_.end(), found.warnings.begin(), found.warnings.end());
+  files_.push_back(std::move(found));
+  return {};
 }
 
 // Files of one run and lane continue each other; only the end of the last may be torn, as the next begins after a sync.
 Failure Recovery::CheckChains() {
-  std::sort(files_.begin(), files_.end(), [](const FoundFile& a, const FoundFile& b) {
+  std::sort(files_.begin(), files_.end(), [](const FoundJournal& a, const FoundJournal& b) {
     const FileHeader& x = a.file.header;
     const FileHeader& y = b.file.header;
     return std::tie(x.run, x.lane, x.sequence) < std::tie(y.run, y.lane, y.sequence);
   });
   for (size_t i = 0; i < files_.size(); ++i) {
-    const FoundFile& found = files_[i];
+    const FoundJournal& found = files_[i];
     const FileHeader& header = found.file.header;
-    const std::string where = found.file.path + " at " + std::to_string(found.end);
+    const std::string where = found.Place(found.end);
     if (found.later_frames && !CHRONIK_MUTANT(damage_cut_like_a_torn_tail))
       return Corrupt(where + ": a frame is damaged, and frames after it were written once it was synced");
     if (i + 1 == files_.size()) continue;
-    const FoundFile& next = files_[i + 1];
+    const FoundJournal& next = files_[i + 1];
     if (next.file.header.run != header.run || next.file.header.lane != header.lane) continue;
     if (next.file.header.sequence != header.sequence + 1)
       return Corrupt(found.file.path + ": the file that follows it is missing");
@@ -196,24 +125,34 @@ Failure Recovery::CheckChains() {
 // A journal may have been dropped as a whole, but what is left of one reaches as far as the files that follow from it.
 Failure Recovery::CheckMark() {
   if (CHRONIK_MUTANT(damage_cut_like_a_torn_tail)) return {};
-  FlushMark::Sequences marked;
-  const std::string& path = store_.mark_.path();
-  const int error = store_.mark_.Read(&marked);
-  if (error == EBADMSG) return Corrupt(path + " is damaged");
-  if (error == ENOTSUP) return {CHR_E_UNSUPPORTED, path + " was written by a newer build", 0};
-  if (error != 0) return Io(path, error);
   for (size_t i = 0; i < files_.size(); ++i) {
-    const FoundFile& found = files_[i];
+    const FoundJournal& found = files_[i];
     const FlushMark::Journal journal{found.file.header.run, found.file.header.lane};
-    const auto mark = marked.find(journal);
+    const auto mark = marked_.find(journal);
     const bool is_last = i + 1 == files_.size() || files_[i + 1].file.header.run != journal.run ||
                          files_[i + 1].file.header.lane != journal.lane;
     if (!is_last) continue;
-    if (mark != marked.end() && mark->second > found.last_frame()) {
+    if (mark != marked_.end() && mark->second > found.last_frame()) {
       return Corrupt(found.file.path + " at " + std::to_string(found.end) +
                      ": a frame is damaged that had reached the disk");
     }
-    if (Failure f = CheckLength(found, mark != marked.end() && mark->second == found.last_frame()); !f.ok()) return f;
+    if (Failure f = CheckLength(found, mark != marked_.end() && mark->second == found.last_frame()); !f.ok()) return f;
+  }
+  return CheckNewestJournals();
+}
+
+// Only a later run drops the last file of a journal. Without that file, votes and entries would be gone unnoticed.
+Failure Recovery::CheckNewestJournals() const {
+  for (const auto& row : marked_) {
+    const FlushMark::Journal& journal = row.first;
+    const auto accounts_for_it = [&](const FoundJournal& found) {
+      const FileHeader& header = found.file.header;
+      return header.run > journal.run || (header.run == journal.run && header.lane == journal.lane);
+    };
+    if (std::ranges::none_of(files_, accounts_for_it)) {
+      return Corrupt(store_.journal_directory() + ": the journal files of lane " + std::to_string(journal.lane) +
+                     " are missing");
+    }
   }
   return {};
 }
@@ -221,8 +160,7 @@ Failure Recovery::CheckMark() {
 // A lane extends its file ahead of its frames, in whole blocks, so the last file of a journal normally ends in free
 // space. A file that was cut short (by fsck, or a copy that broke off) does not, and may have lost any number of
 // frames.
-Failure Recovery::CheckLength(const FoundFile& found, bool last_frame_is_marked) {
-  constexpr uint64_t kSectorBytes = 512;
+Failure Recovery::CheckLength(const FoundJournal& found, bool last_frame_is_marked) {
   const bool ends_at_frame = found.end == found.file.size;
   // A start marks all frames, then cuts the free space off.
   if (!found.ends_in_frame && (!ends_at_frame || last_frame_is_marked || found.frames.empty())) return {};
@@ -241,14 +179,15 @@ Failure Recovery::CheckLength(const FoundFile& found, bool last_frame_is_marked)
 // "Can Applications Recover from fsync Failures?", USENIX ATC 2020), so that later ones have nothing to write. The
 // bytes that no successful sync is known to cover are written again, in place: the same ones, so that a cut on the way
 // does no harm.
-Failure Recovery::MakeDurable(FoundFile& found) {
+Failure Recovery::MakeDurable(FoundJournal& found) {
   if (CHRONIK_MUTANT(recovered_tail_not_synced)) return {};
   File& file = *found.file.file;
   for (const Frame& frame : found.frames) {
     if (frame.header.sequence <= found.frames.back().header.durable_sequence) continue;
+    if (found.HasBadBlock(frame)) continue;  // zeros in its place would look like a torn write to the next start
     Buffer bytes;
     std::vector<Record> records;
-    if (Failure f = ReadAgain(found, frame, &bytes, &records); !f.ok()) return f;
+    if (Failure f = found.ReadAgain(frame, &bytes, &records); !f.ok()) return f;
     if (const int error = file.WriteAt(frame.position, bytes.data(), bytes.size()))
       return Io("writing " + found.file.path + " again", error);
   }
@@ -256,9 +195,9 @@ Failure Recovery::MakeDurable(FoundFile& found) {
   return {};
 }
 
-Failure Recovery::Replay() {
+Failure Recovery::OrderFrames() {
   auto& all = in_order_;
-  for (FoundFile& found : files_) {
+  for (FoundJournal& found : files_) {
     for (const Frame& frame : found.frames) all.emplace_back(&found, &frame);
   }
   // A lane takes the order of each frame as it writes it. A frame that was replayed behind a later one of its lane
@@ -279,16 +218,41 @@ Failure Recovery::Replay() {
   };
   if (const auto twice = std::adjacent_find(all.begin(), all.end(), same); twice != all.end())
     return Corrupt(twice->first->file.path + ": a frame has another frame's place in the order");
-  for (const auto& [found, frame] : all) {
+  return {};
+}
+
+Failure Recovery::Replay() {
+  for (const auto& [found, frame] : in_order_) {
     if (Failure f = ReplayFrame(*found, *frame); !f.ok()) return f;
   }
   return {};
 }
 
-Failure Recovery::ReplayFrame(FoundFile& found, const Frame& frame) {
+// Segments may lack entries for a good reason, which a later record gives. So only the end of a replay shows which
+// groups have lost some; a second replay then loads those entries as damaged ones.
+Failure Recovery::ReplayAroundMissingEntries() {
+  auto references = references_;
+  if (Failure f = Replay(); !f.ok()) return f;
+  for (const auto& [id, group] : store_.groups_) {
+    const std::string gap = group->Gap(tails_[id].first_index());
+    if (gap.empty()) continue;
+    incomplete_.insert(id);
+    warnings_.push_back(group->directory + ": " + gap + "; they fail when they are read");
+  }
+  if (incomplete_.empty()) return {};
+  references_ = std::move(references);
+  store_.groups_.clear();
+  tails_.clear();
+  state_files_.clear();
+  unknown_terms_.clear();
+  record_number_ = 0;
+  return Replay();
+}
+
+Failure Recovery::ReplayFrame(FoundJournal& found, const Frame& frame) {
   Buffer bytes;
   std::vector<Record> records;
-  if (Failure f = ReadAgain(found, frame, &bytes, &records); !f.ok()) return f;
+  if (Failure f = found.ReadAgain(frame, &bytes, &records); !f.ok()) return f;
   for (Record& record : records) {
     ++record_number_;
     if (record.blob.size() > 0) record.blob = Buffer::Copy(record.blob.data(), record.blob.size());  // frees the frame
@@ -305,7 +269,7 @@ Failure Recovery::ReplayFrame(FoundFile& found, const Frame& frame) {
 // Journal files are dropped one by one, and those of different lanes in any order. A record that depends on another
 // file would therefore replay now, and fail or change its meaning at a later start. Returns why `record` cannot be in
 // `found`, or an empty string.
-std::string Recovery::CheckPlace(const FoundFile& found, const Record& record) {
+std::string Recovery::CheckPlace(const FoundJournal& found, const Record& record) {
   const uint32_t lane = found.file.header.lane;
   const GroupPtr group = store_.Find(record.group);
   const auto check_lane = [lane](const GroupState& state) {
@@ -390,7 +354,7 @@ Failure Recovery::FillTails() {
   for (const auto& [found, frame] : in_order_) {
     Buffer bytes;
     std::vector<Record> records;
-    if (Failure f = ReadAgain(*found, *frame, &bytes, &records); !f.ok()) return f;
+    if (Failure f = found->ReadAgain(*frame, &bytes, &records); !f.ok()) return f;
     for (const Record& record : records) held_bytes += AddToTail(record);
     if (!spills || held_bytes <= store_.options().recovery_bytes_max) continue;
     spills = SpillTails();  // on a full disk the store still has to start, so that something can be deleted
@@ -408,9 +372,9 @@ uint64_t Recovery::AddToTail(const Record& record) {
   if (!group) return 0;
   const std::scoped_lock lock(group->mutex);
   uint64_t bytes = 0;
-  for (const auto& [meta, payload] : record.entries) {
+  for (const auto& [meta, payload, is_damaged] : record.entries) {
     if (meta.index < group->state.first_index || !tails_[group->id].Keeps(record_number_, meta.index)) continue;
-    group->tail.push_back({meta, meta.size > 0 ? Buffer::Copy(payload.data(), payload.size()) : Buffer()});
+    group->tail.push_back({meta, meta.size > 0 ? Buffer::Copy(payload.data(), payload.size()) : Buffer(), is_damaged});
     group->tail_bytes += meta.size;
     store_.tail_bytes_.fetch_add(meta.size);
     bytes += kBytesPerEntry + meta.size;
@@ -452,13 +416,24 @@ void Recovery::NoteRows(const Group& group, const Record& record) {
 Failure Recovery::RestoreJournaledRows() {
   for (const auto& [id, group] : store_.groups_) {
     for (const SegmentPtr& segment : group->segments) {
-      if (FilePtr rix; std::exchange(segment->lacks_index, false)) {
-        if (const int error = store_.fs().Open(segment->path + ".rix", true, &rix))
-          return Io(segment->path + ".rix", error);
-      }
+      if (Failure f = MakeMissingFiles(*group, *segment); !f.ok()) return f;
       if (!segment->journaled) continue;
       if (const int error = RestoreRows(store_.fs(), *segment)) return Io("writing " + segment->path + ".rix", error);
       segment->journaled.reset();
+    }
+  }
+  return {};
+}
+
+// Empty files make reads fail as they do for any damage, and a repair has something to replace.
+Failure Recovery::MakeMissingFiles(const Group& group, Segment& segment) {
+  if (segment.lacks_log) {
+    if (const int error = store_.fs().MakeDirectory(group.directory)) return Io(group.directory, error);
+  }
+  for (const auto& [lacks, ending] : {std::pair(&segment.lacks_log, ".log"), std::pair(&segment.lacks_index, ".rix")}) {
+    if (FilePtr file; std::exchange(*lacks, false)) {
+      if (const int error = store_.fs().Open(segment.path + ending, true, &file))
+        return Io(segment.path + ending, error);
     }
   }
   return {};
@@ -484,9 +459,9 @@ Failure Recovery::LoadSegments(const GroupPtr& group) {
   const References& references = references_[group->id];
   if (references.left > 0 || group->state.residence < last_residences_[group->id]) return {};
   std::vector<std::string> names;
-  if (const int error = store_.fs().List(group->directory, &names)) {
-    return error == ENOENT ? Failure{} : Io(group->directory, error);
-  }
+  if (const int error = store_.fs().List(group->directory, &names); error != 0 && error != ENOENT)
+    return Io(group->directory, error);
+  const bool is_incomplete = incomplete_.contains(group->id);
   if (std::ranges::count(names, "checkpoint") > 0) group->checkpoint_file_bytes = 0;
   const std::map<uint64_t, SegmentFiles> found = FindSegments(names, group->state.incarnation);
   std::vector<TermRun> runs;
@@ -495,6 +470,7 @@ Failure Recovery::LoadSegments(const GroupPtr& group) {
     // A newer generation than the journal names was synced with all its rows.
     if (references.rows && references.rows->path == segment->path) segment->journaled = references.rows;
     SegmentLoader loader(store_.fs(), *segment, runs);
+    if (is_incomplete) loader.CountLostPayloads();
     int error = loader.Open();
     if (loader.lacks_packed_end())
       store_.host().Log(CHR_LOG_WARN, segment->path + ".rix: its summary is damaged; reading its blocks instead");
@@ -509,14 +485,35 @@ Failure Recovery::LoadSegments(const GroupPtr& group) {
     if (error != 0) return Io("reading " + segment->path, error);
     if (segment->rows > 0 && segment->last_index() >= group->state.first_index) group->segments.push_back(segment);
   }
+  if (is_incomplete) AddMissingSegments(*group);
   unknown_terms_[group->id] = group->FinishLoading(std::move(runs));
   if (const SegmentPtr first = group->CutAt(group->state.first_index)) {
     Cut cut{first->log_bytes};  // if those rows are damaged, which is no reason not to start
     const int error = ReadCut(store_.fs(), *first, group->state.first_index, &cut);
-    if (error != 0 && error != EBADMSG) return Io("reading " + first->path, error);
+    if (error != 0 && error != EBADMSG && error != EIO) return Io("reading " + first->path, error);
     group->gone_bytes = cut.position;
   }
   return {};
+}
+
+// One damaged row stands for each range of the log that no segment has.
+void Recovery::AddMissingSegments(Group& group) {
+  std::vector<SegmentPtr> found = std::exchange(group.segments, {});
+  const auto fill_up_to = [&](uint64_t end) {
+    const uint64_t first = group.segmented_end();
+    if (end <= first) return;
+    Segment& missing = *group.segments.emplace_back(store_.NewSegment(group, first, 0));
+    missing.rows = 1;
+    missing.skipped = end - first - 1;
+    missing.first_offset = missing.next_offset = -1;
+    missing.older_timestamp = std::make_shared<std::atomic<int64_t>>(kUnknownTimestamp);
+    missing.lacks_log = missing.lacks_index = missing.closed = true;
+  };
+  for (SegmentPtr& segment : found) {
+    fill_up_to(segment->first_index);
+    group.segments.push_back(std::move(segment));
+  }
+  fill_up_to(group.state.last_index + 1);
 }
 
 // Raft cannot run with a guessed term, and a repair needs it too.

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the journal files that an earlier run left and rebuilds the groups from them and from their segments. No
-// file is written before all checks have passed; a torn end of a lane's last file is passed over, anything else that
-// does not add up refuses the start and says where. Holds one frame in memory at a time.
+// file is written before all checks have passed. A torn end of a lane's last file is passed over, and lost payloads
+// become damaged entries; anything else that does not add up refuses the start and says where. Holds one frame in
+// memory at a time.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "plugins/log_wal/found_journal.h"
 #include "plugins/log_wal/journaled_tail.h"
 #include "plugins/log_wal/store.h"
 
@@ -26,20 +28,7 @@ class Recovery {
   Failure FillTails();
 
  private:
-  struct Frame {
-    uint64_t position;
-    FrameHeader header;
-    uint64_t end() const { return AlignUp(position + kFrameHeaderBytes + header.body_bytes); }
-  };
-  struct FoundFile {
-    JournalFile file;
-    std::vector<Frame> frames;
-    uint64_t end = 0;            // position after the last valid frame
-    bool ends_in_frame = false;  // the file ends before its last frame does
-    bool later_frames = false;   // frames that were written after the one at `end` was synced exist behind it
-    bool unsound_frame = false;  // the frame at `end` has a valid header, but not a valid body
-    uint64_t last_frame() const { return file.header.first_frame + frames.size() - 1; }
-  };
+  using Frame = FoundJournal::Frame;
 
   // A group's appends by reference.
   struct References {
@@ -49,17 +38,18 @@ class Recovery {
     bool interrupted = false;  // by entries with their payloads in the journal
   };
 
+  Failure ReadMark();
   Failure ReadFiles();
-  Failure ReadFile(const std::string& name);
-  Failure ReadFrames(FoundFile& found);
-  static Failure FindSyncedFrameBehind(FoundFile& found);
-  static Failure ReadAgain(const FoundFile& found, const Frame& frame, Buffer* bytes, std::vector<Record>* records);
+  Failure ReadFile(const std::string& name, const std::vector<std::string>& names);
   Failure CheckChains();
   Failure CheckMark();
-  Failure CheckLength(const FoundFile& found, bool last_frame_is_marked);
+  Failure CheckNewestJournals() const;
+  Failure CheckLength(const FoundJournal& found, bool last_frame_is_marked);
+  Failure OrderFrames();
   Failure Replay();
-  Failure ReplayFrame(FoundFile& found, const Frame& frame);
-  std::string CheckPlace(const FoundFile& found, const Record& record);
+  Failure ReplayAroundMissingEntries();
+  Failure ReplayFrame(FoundJournal& found, const Frame& frame);
+  std::string CheckPlace(const FoundJournal& found, const Record& record);
   Failure ApplyRecord(const Record& record);
   Failure ApplyState(const Record& record);
   void NoteTail(Group& group, const Record& record);
@@ -67,22 +57,27 @@ class Recovery {
   bool SpillTails();
   void NoteRows(const Group& group, const Record& record);
   Failure RestoreJournaledRows();
+  Failure MakeMissingFiles(const Group& group, Segment& segment);
   Failure LoadSegments(const GroupPtr& group);
+  void AddMissingSegments(Group& group);
   void CheckTerms(Group& group);
   Failure CheckGroups();
   Failure FindDeadFiles(const GroupPtr& group);
-  Failure MakeDurable(FoundFile& found);
+  Failure MakeDurable(FoundJournal& found);
   GroupPtr AddGroup(const Record& record);
 
   Store& store_;
-  std::vector<FoundFile> files_;
+  std::vector<FoundJournal> files_;
   std::vector<std::string> free_files_;
+  FlushMark::Sequences marked_;
+  std::vector<std::string> warnings_;          // logged once the start is sure to go on
+  std::set<uint64_t> incomplete_;              // groups whose files lack entries
   std::set<std::string> doomed_;               // directories of groups that were destroyed
   std::map<uint64_t, References> references_;  // by group
-  std::vector<std::pair<FoundFile*, const Frame*>> in_order_;
-  std::map<uint64_t, JournaledTail> tails_;           // by group
-  std::map<uint64_t, const FoundFile*> state_files_;  // by group: the latest file with its current state
-  std::map<uint64_t, uint64_t> last_residences_;      // by group; its segments are not loaded for an earlier one
+  std::vector<std::pair<FoundJournal*, const Frame*>> in_order_;
+  std::map<uint64_t, JournaledTail> tails_;              // by group
+  std::map<uint64_t, const FoundJournal*> state_files_;  // by group: the latest file with its current state
+  std::map<uint64_t, uint64_t> last_residences_;         // by group; its segments are not loaded for an earlier one
   std::map<uint64_t, std::vector<UnknownTerms>> unknown_terms_;  // by group: see Group::FinishLoading
   uint64_t record_number_ = 0;
   uint64_t number_max_ = 0;

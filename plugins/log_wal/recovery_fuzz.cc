@@ -251,7 +251,7 @@ bool Agree(const Found& a, const Found& b) {
   return a == refused || b == refused ? a.status == b.status : a == b;
 }
 
-std::map<uint64_t, Found> ReadAll(StoreRig& rig, const Directory& directory) {
+std::map<uint64_t, Found> ReadAll(StoreRig& rig, const Directory& directory, bool lacks_entries) {
   std::map<uint64_t, Found> out;
   for (const uint64_t id : rig.Groups()) {
     Found& found = out[id];
@@ -262,7 +262,8 @@ std::map<uint64_t, Found> ReadAll(StoreRig& rig, const Directory& directory) {
     found.status = opened.ok() ? rig.ReadImage(id, &found.image) : opened.status;
     // Payloads in segments are checked when they are read, and so is the version of a checkpoint.
     const bool refused = found.status == CHR_E_CORRUPT || found.status == CHR_E_UNSUPPORTED;
-    CHRONIK_CHECK(found.status == CHR_OK || (refused && !directory.all_mended()) || directory.has_forged_rows(id))
+    CHRONIK_CHECK(found.status == CHR_OK || (refused && (!directory.all_mended() || lacks_entries)) ||
+                  directory.has_forged_rows(id))
         << "group " << id << ": " << found.status << " " << rig.trouble();
   }
   CHRONIK_CHECK(rig.host().fatal_reports().empty()) << rig.host().fatal_reports().front();
@@ -274,6 +275,7 @@ void Recover(const Directory& directory) {
   for (const auto& [path, content] : directory.files()) disk->Put("/data/" + path, content);
   const auto before = disk->Snapshot();
   std::map<uint64_t, Found> first;
+  bool lacks_entries = false;  // though every checksum holds
   {
     StoreRig rig(disk, FuzzOptions());
     const Failure started = rig.Start();
@@ -282,7 +284,10 @@ void Recover(const Directory& directory) {
       CHRONIK_CHECK(disk->Snapshot() == before) << "a start that failed changed files";
       return;
     }
-    first = ReadAll(rig, directory);
+    lacks_entries = std::ranges::any_of(rig.host().warnings(), [](const std::string& warning) {
+      return warning.ends_with("they fail when they are read");
+    });
+    first = ReadAll(rig, directory, lacks_entries);
     disk->Crash();
   }
   disk->Reboot();
@@ -290,7 +295,7 @@ void Recover(const Directory& directory) {
     StoreRig rig(disk, FuzzOptions());
     const Failure started = rig.Start();
     CHRONIK_CHECK(started.ok()) << started.message;
-    const auto again = ReadAll(rig, directory);
+    const auto again = ReadAll(rig, directory, lacks_entries);
     CHRONIK_CHECK(again.size() == first.size()) << again.size() << " groups instead of " << first.size();
     for (const auto& [id, found] : again) {
       CHRONIK_CHECK(Agree(found, first[id])) << "group " << id << ": " << Difference(found.image, first[id].image);

@@ -192,7 +192,9 @@ int Store::RewriteSegment(const GroupPtr& group, const SegmentPtr& old, int64_t 
     return EBADMSG;
   first.BeginAt(old->first_index, old->first_offset);
   last.EndAt(old->last_index(), next_offset);
-  if (SegmentReader reader; reader.Open(*fs_, *old) == 0) {
+  SegmentReader reader;
+  reader.ReadAroundBadBlocks();
+  if (reader.Open(*fs_, *old) == 0) {
     if (std::ranges::all_of(plan.replacements, [&](const Entry& entry) { return HasGap(reader, entry); })) return 0;
     plan.repairs = IsDamaged(reader, first);
   }

@@ -10,6 +10,7 @@
 
 #include "plugins/log_wal/mutation.h"
 #include "plugins/log_wal/packed.h"
+#include "plugins/log_wal/salvaged_file.h"
 
 namespace chronik_log_wal {
 namespace {
@@ -201,7 +202,10 @@ int SegmentReader::Open(FileSystem& fs, const Segment& segment) {
   packed_ = segment.blocks;
   unpacked_.clear();
   if (const int error = fs.Open(segment.path + ".log", false, &log_)) return error;
-  return fs.Open(segment.path + ".rix", false, &rix_);
+  if (const int error = fs.Open(segment.path + ".rix", false, &rix_)) return error;
+  if (!salvages_) return 0;
+  for (FilePtr* const file : {&log_, &rix_}) *file = std::make_shared<SalvagedFile>(std::move(*file));
+  return 0;
 }
 
 int SegmentReader::ReadPackedRow(uint64_t number, Row* out) {
@@ -318,7 +322,7 @@ int ReadCut(FileSystem& fs, const Segment& segment, uint64_t index, Cut* cut) {
     *cut = {row.position, cut->rows, row.meta.base_offset};
     return 0;
   }
-  if (segment.lacks_index) return EBADMSG;
+  if (segment.lacks_index || segment.lacks_log) return EBADMSG;
   SegmentReader reader;
   uint64_t before = 0;
   if (const int error = reader.Open(fs, segment)) return error;

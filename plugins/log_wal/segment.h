@@ -54,6 +54,7 @@ struct Segment {
   // Set if max_timestamp lacks the rows that a start has found. It is kUnknownTimestamp until a search has read them.
   std::shared_ptr<std::atomic<int64_t>> older_timestamp;
   bool lacks_index = false;        // during a start: `.rix` is gone, and is made anew without rows
+  bool lacks_log = false;          // the same for `.log`
   bool bounds_timestamps = false;  // in the rows that are added
   uint64_t log_bytes = 0;
   uint64_t packed_bytes = 0;  // of both files, if it is packed
@@ -123,6 +124,8 @@ class SegmentReader {
   int Open(FileSystem& fs, const Segment& segment);
   // Of payloads: for copies, which keep the checksums, so that what is damaged stays known to be.
   void DoNotVerify() { verifies_ = false; }
+  // Before Open, for a repair: blocks that cannot be read count as damaged.
+  void ReadAroundBadBlocks() { salvages_ = true; }
   // Payloads up to this entry are never overwritten, so they may be mapped instead of copied.
   void MapThrough(uint64_t committed) { map_through_ = committed; }
   const std::string& path() const { return path_; }  // of the segment that was opened last
@@ -147,6 +150,7 @@ class SegmentReader {
 
   std::string path_;
   bool verifies_ = true;
+  bool salvages_ = false;
   uint64_t map_through_ = 0;
   uint64_t first_index_ = 0;
   uint64_t rows_ = 0;

@@ -30,6 +30,7 @@ SegmentCopier::SegmentCopier(FileSystem& fs, UnsyncedFiles& unsynced, const Copy
       next_offset_(plan.first_offset) {
   if (plan.packs) packed_.emplace(*plan.sources.front(), std::move(terms));
   reader_.DoNotVerify();
+  if (plan.repairs) reader_.ReadAroundBadBlocks();
 }
 
 int SegmentCopier::Run() {

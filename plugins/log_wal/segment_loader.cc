@@ -6,21 +6,16 @@
 #include <cerrno>
 #include <utility>
 
+#include "plugins/log_wal/flipped_bit.h"
 #include "plugins/log_wal/packed.h"
+#include "plugins/log_wal/salvaged_file.h"
 
 namespace chronik_log_wal {
 namespace {
 
-// Over 64 bytes, CRC-32C tells which single bit has flipped. Readers do not use this, so the row is still repaired.
+// Readers do not correct a row, so it is still repaired.
 bool DecodeWithOneBitFlipped(std::array<uint8_t, kRowBytes> raw, Row* out) {
-  for (uint8_t& byte : raw) {
-    for (int bit = 0; bit < 8; ++bit) {
-      byte ^= 1U << bit;
-      if (DecodeRow(raw.data(), out)) return true;
-      byte ^= 1U << bit;
-    }
-  }
-  return false;
+  return CorrectFlippedBit(raw) && DecodeRow(raw.data(), out);
 }
 
 }  // namespace
@@ -41,16 +36,22 @@ std::map<uint64_t, SegmentFiles> FindSegments(const std::vector<std::string>& na
 int SegmentLoader::Open() {
   FilePtr log;
   uint64_t rix_bytes = 0;
-  if (const int error = fs_.Open(segment_.path + ".log", false, &log)) return error == ENOENT ? 0 : error;
-  if (const int error = log->Size(&log_file_bytes_)) return error;
+  const int log_opened = fs_.Open(segment_.path + ".log", false, &log);
+  segment_.lacks_log = log_opened == ENOENT && counts_lost_payloads_;
+  if (!segment_.lacks_log) {
+    if (log_opened != 0) return log_opened == ENOENT ? 0 : log_opened;
+    if (const int error = log->Size(&log_file_bytes_)) return error;
+  }
   const int opened = fs_.Open(segment_.path + ".rix", false, &rix_);
   segment_.lacks_index = opened == ENOENT;
   if (opened != 0) return opened == ENOENT ? 0 : opened;
+  rix_ = std::make_shared<SalvagedFile>(std::move(rix_));
   if (const int error = rix_->Size(&rix_bytes)) return error;
   stored_rows_ = rix_bytes / kRowBytes;
   if (segment_.generation == 0 || stored_rows_ == 0) return 0;
   segment_.packed_bytes = rix_bytes + log_file_bytes_;
-  if (const int error = LoadPacked(*rix_, rix_bytes, log_file_bytes_, &segment_, &packed_terms_)) return error;
+  const uint64_t backed_bytes = counts_lost_payloads_ ? UINT64_MAX : log_file_bytes_;
+  if (const int error = LoadPacked(*rix_, rix_bytes, backed_bytes, &segment_, &packed_terms_)) return error;
   if (segment_.blocks) return 0;
   uint64_t first_word = 0;
   if (const int error = rix_->ReadAt(0, &first_word, sizeof first_word)) return error;
@@ -107,7 +108,12 @@ int SegmentLoader::Probe(uint64_t number, Row* out) {
   }
   if (!out->meta.IsPossible() || out->meta.first_index() < segment_.first_index + number) return EBADMSG;
   const uint64_t stored = out->meta.size - out->beside.size();
-  if (stored > log_file_bytes_ || out->stored_at > log_file_bytes_ - stored) out->meta.index = UINT64_MAX;
+  if (stored <= log_file_bytes_ && out->stored_at <= log_file_bytes_ - stored) return 0;
+  if (counts_lost_payloads_) {
+    segment_.closed = true;
+  } else {
+    out->meta.index = UINT64_MAX;
+  }
   return 0;
 }
 
@@ -186,7 +192,9 @@ void SegmentLoader::AddJournaledRows(uint64_t end) {
   for (const Row& row : segment_.journaled->rows) {
     const bool follows =
         row.meta.index == segment_.last_index() + 1 && (segment_.next_offset < 0 || row.position == segment_.log_bytes);
-    if (!follows || row.meta.index >= end || row.position + row.meta.size > log_file_bytes_) return;
+    const bool is_lost = row.position + row.meta.size > log_file_bytes_;
+    if (!follows || row.meta.index >= end || (is_lost && !counts_lost_payloads_)) return;
+    segment_.closed |= is_lost;
     Extend(segment_, row);
     if (runs_.empty() || runs_.back().begin.term != row.meta.term)
       runs_.push_back({{row.meta.term, row.meta.index, row.meta.base_offset}, 0});

@@ -35,6 +35,8 @@ class SegmentLoader {
   SegmentLoader(FileSystem& fs, Segment& segment, std::vector<TermRun>& runs)
       : fs_(fs), segment_(segment), runs_(runs) {}
 
+  // Before Open: rows count even if `.log` is missing or ends before their payloads.
+  void CountLostPayloads() { counts_lost_payloads_ = true; }
   // Reads the end of a packed segment, which tells what it has absorbed. An errno, as for Load.
   int Open();
   // After Open: the segment is packed, and its blocks had to be found without the table at its end.
@@ -57,6 +59,7 @@ class SegmentLoader {
   FilePtr rix_;
   uint64_t log_file_bytes_ = 0;
   uint64_t stored_rows_ = 0;
+  bool counts_lost_payloads_ = false;
   std::vector<chr_log_term> packed_terms_;
   std::vector<Row> block_;  // of a packed segment whose end is damaged
   uint64_t block_number_ = UINT64_MAX;

@@ -221,7 +221,8 @@ TEST_F(StoreTest, OldFramesBehindTheLastOneOfARecycledFileAreNotTakenForLaterOne
   const auto own = std::count_if(frames.begin(), frames.end(), [&](uint64_t at) { return id_at(at + 8) == id_at(8); });
   ASSERT_EQ(own, 3);  // the states, and two
   ASSERT_GT(frames.size(), 5u) << "the file was not recycled";
-  disk_->FlipBit(path, frames[2] + 20);  // torn, so that the old frames come right behind
+  // Torn, so that the old frames come right behind. One bit would be corrected.
+  for (const uint64_t at : {20, 21}) disk_->FlipBit(path, frames[2] + at);
   Boot();
   ASSERT_TRUE(rig_->Open(1, 0, false).ok());
   model_[1] = before;
@@ -359,12 +360,15 @@ TEST_F(StoreTest, AReadThatFailsIsNoCorruption) {
   EXPECT_EQ(rig_->Wait(rig_->TruncatePrefix(1, 3)), CHR_E_IO);
   disk_->FailReads("");
   rig_.reset();
-  for (const std::string part : {".rix", "/journal/j-"}) {
-    disk_->FailReads(part);
-    EXPECT_EQ(RefusedStart(), CHR_E_IO) << part;
-    EXPECT_NE(message_.find("/data/"), std::string::npos) << message_;
-    EXPECT_NE(message_.find("Input/output error"), std::string::npos) << message_;
-  }
+  disk_->FailReads("/journal/j-");
+  EXPECT_EQ(RefusedStart(), CHR_E_IO);
+  EXPECT_NE(message_.find("/data/"), std::string::npos) << message_;
+  EXPECT_NE(message_.find("Input/output error"), std::string::npos) << message_;
+  disk_->FailReads(".rix");
+  Boot();
+  ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+  EXPECT_EQ(rig_->ReadImage(1, &found), CHR_E_IO);
+  rig_.reset();
   disk_->FailReads("");
   Boot();
   ASSERT_TRUE(rig_->Open(1, 0, false).ok());

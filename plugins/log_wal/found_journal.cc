@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "plugins/log_wal/found_journal.h"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <utility>
+
+#include "plugins/log_wal/flipped_bit.h"
+#include "plugins/log_wal/frame_salvage.h"
+#include "plugins/log_wal/mutation.h"
+
+namespace chronik_log_wal {
+
+Failure Io(const std::string& what, int error) {
+  return {error == ENOSPC ? CHR_E_NO_SPACE : CHR_E_IO, what + ": " + std::strerror(error), error};
+}
+
+// The advice is short, because chr_error cuts a message off at 231 bytes.
+Failure Corrupt(const std::string& what) {
+  return {CHR_E_CORRUPT, what + "; nothing was changed. See Corrupt data in docs/recovery.md", 0};
+}
+
+Failure FoundJournal::Open(FileSystem& fs, const std::string& directory, const std::string& name) {
+  const std::string& path = file.path = directory + "/" + name;
+  if (const int error = fs.Open(path, false, &file.file)) return Io(path, error);
+  if (const int error = file.file->Size(&file.size)) return Io(path, error);
+  reader_ = std::make_unique<SalvagedFile>(file.file);
+  // A file gets its name once its header is on disk, so a header that does not hold has been damaged since.
+  if (file.size < kFileHeaderBytes) return Corrupt(path + " is cut short");
+  std::vector<uint8_t> block(kFileHeaderBytes);
+  if (const int error = reader_->ReadAt(0, block.data(), block.size())) return Io(path, error);
+  if (reader_->HasBadBlock(0, block.size())) return Io(path, EIO);
+  if (CorrectFlippedBit({block.data(), kFileHeaderUsedBytes}))
+    warnings.push_back(path + ": corrected a flipped bit in its header");
+  uint32_t version = 0;
+  switch (DecodeFileHeader(block.data(), &file.header, &version)) {
+    case HeaderState::kValid: break;
+    case HeaderState::kDamaged: return Corrupt(path + ": its header is damaged");
+    case HeaderState::kNewer:
+      return {CHR_E_UNSUPPORTED,
+              path + " has format version " + std::to_string(version) + ", this build reads up to " +
+                  std::to_string(kFormatVersion) + "; start the newer build",
+              0};
+  }
+  const FileHeader& header = file.header;
+  if (JournalFileName(header) != name) return Corrupt(path + ": its header is another file's");
+  if (header.run > kCountMax || header.lane >= kLanesMax || header.first_frame == 0 || header.first_frame > kCountMax)
+    return Corrupt(path + ": no store counts up to its run, lane or first frame");
+  return {};
+}
+
+Failure FoundJournal::ReadFrames(uint64_t durable, const Visitor& visit) {
+  for (end = kFileHeaderBytes; end < file.size; end = frames.back().end()) {
+    std::optional<Frame> frame;
+    std::vector<Record> records;
+    if (Failure f = ReadFrame(durable, &frame, &records); !f.ok()) return f;
+    if (!frame) break;
+    if (Failure f = visit(*frame, records); !f.ok()) return f;
+    frames.push_back(*frame);
+  }
+  ends_in_frame |= file.size < end;
+  end = std::min(end, file.size);
+  Failure searched = FindSyncedFrameBehind();
+  file.has_bad_block = reader_->HasBadBlock(0, file.size);
+  return searched;
+}
+
+// Reads the frame at `end`, if there is one that counts.
+Failure FoundJournal::ReadFrame(uint64_t durable, std::optional<Frame>* frame, std::vector<Record>* records) {
+  const uint64_t left = file.size - end;
+  std::array<uint8_t, kFrameHeaderBytes> head{};
+  if (const int error = reader_->ReadAt(end, head.data(), std::min<uint64_t>(head.size(), left)))
+    return Io(file.path, error);
+  if (reader_->HasBadBlock(end, head.size())) return Io(Place(end), EIO);  // it may hold a commit
+  if (left < kFrameHeaderBytes) {
+    ends_in_frame = head[0] != 0;
+    return {};
+  }
+  const bool corrected = !CHRONIK_MUTANT(damage_cut_like_a_torn_tail) && CorrectFlippedBit(head);
+  const auto header = DecodeFrameHeader(head.data(), file.header.file_id);
+  if (!header || header->sequence != last_frame() + 1) return {};
+  if (corrected) warnings.push_back(Place(end) + ": corrected a flipped bit in the header of a commit");
+  ends_in_frame = header->body_bytes > left - kFrameHeaderBytes;
+  if (ends_in_frame) return {};
+  Buffer body = Buffer::Allocate(header->body_bytes);
+  if (const int error = reader_->ReadAt(end + kFrameHeaderBytes, body.writable(), body.size()))
+    return Io(file.path, error);
+  const bool is_sound = DecodeFrameBody(*header, body, records);
+  *frame = Frame{end, *header, corrected || !is_sound};
+  return is_sound ? Failure{} : SalvageFrame(durable, body, frame, records);
+}
+
+// A commit that may have been acknowledged is kept, since a replica without it could elect a leader that lacks it too.
+// One that may be torn is kept only if it was synced: otherwise no other replica need have it to repair it from.
+Failure FoundJournal::SalvageFrame(uint64_t durable, Buffer& body, std::optional<Frame>* frame,
+                                   std::vector<Record>* records) {
+  const Frame damaged = std::exchange(*frame, std::nullopt).value_or(Frame{});
+  std::optional<Salvage> salvage = SalvageFrameBody(damaged.header, body);
+  if (!salvage && HasBadBlock(damaged)) return Io(Place(end), EIO);
+  if (salvage && salvage->may_be_torn && !HasBadBlock(damaged) && damaged.header.sequence > durable) {
+    if (Failure f = FindSyncedFrameBehind(); !f.ok()) return f;
+    if (!later_frames) salvage.reset();
+  }
+  if (!salvage || CHRONIK_MUTANT(damage_cut_like_a_torn_tail)) {
+    warnings.push_back(Place(end) + ": dropping the last commit, which is incomplete or damaged");
+    return {};
+  }
+  if (salvage->corrected_bits > 0) warnings.push_back(Place(end) + ": corrected a flipped bit in a commit");
+  if (salvage->damaged_payloads > 0)
+    warnings.push_back(Place(end) + ": a commit has damaged entries or checkpoints, which fail when they are read");
+  *frame = damaged;
+  *records = std::move(salvage->records);
+  return {};
+}
+
+// A frame tells up to where the journal was synced when it was written: a damaged one below that is no torn write.
+Failure FoundJournal::FindSyncedFrameBehind() {
+  const uint64_t expected = last_frame() + 1;
+  Buffer block = Buffer::Allocate(256 * kFrameAlign);
+  later_frames = false;
+  for (uint64_t from = end; from < file.size && !later_frames; from += block.size()) {
+    const uint64_t bytes = std::min<uint64_t>(block.size(), file.size - from);
+    if (const int error = reader_->ReadAt(from, block.writable(), bytes)) return Io(file.path, error);
+    for (uint64_t at = 0; at + kFrameHeaderBytes <= bytes; at += kFrameAlign) {
+      const auto header = DecodeFrameHeader(block.data() + at, file.header.file_id);
+      later_frames |= header && header->sequence > expected && header->durable_sequence >= expected;
+    }
+  }
+  return {};
+}
+
+Failure FoundJournal::ReadAgain(const Frame& frame, Buffer* bytes, std::vector<Record>* records) {
+  *bytes = Buffer::Allocate(std::min(frame.end(), end) - frame.position);
+  if (const int error = reader_->ReadAt(frame.position, bytes->writable(), bytes->size())) return Io(file.path, error);
+  if (frame.is_salvaged) (void)CorrectFlippedBit({bytes->writable(), kFrameHeaderBytes});
+  Buffer body = bytes->Slice(kFrameHeaderBytes, frame.header.body_bytes);
+  if (DecodeFrameHeader(bytes->data(), file.header.file_id)) {
+    if (!frame.is_salvaged && DecodeFrameBody(frame.header, body, records)) return {};
+    if (std::optional<Salvage> salvage = frame.is_salvaged ? SalvageFrameBody(frame.header, body) : std::nullopt) {
+      *records = std::move(salvage->records);
+      return {};
+    }
+  }
+  return Io(Place(frame.position) + " reads differently every time", EIO);
+}
+
+}  // namespace chronik_log_wal

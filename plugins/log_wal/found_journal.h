@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// A journal file that an earlier run left: finds its frames, and tells a torn end from damage. It writes nothing.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "plugins/log_wal/journal_file.h"
+#include "plugins/log_wal/salvaged_file.h"
+#include "plugins/log_wal/store.h"
+
+namespace chronik_log_wal {
+
+// The two reasons for which a start is refused.
+Failure Io(const std::string& what, int error);
+Failure Corrupt(const std::string& what);
+
+class FoundJournal {
+ public:
+  struct Frame {
+    uint64_t position = 0;
+    FrameHeader header;
+    bool is_salvaged = false;  // its bytes fail a checksum as they are stored
+    uint64_t end() const { return AlignUp(position + kFrameHeaderBytes + header.body_bytes); }
+  };
+  using Visitor = std::function<Failure(const Frame&, const std::vector<Record>&)>;
+
+  // Reads the header.
+  Failure Open(FileSystem& fs, const std::string& directory, const std::string& name);
+  // Visits the frames that count. Other files prove that those up to the sequence `durable` had reached the disk.
+  Failure ReadFrames(uint64_t durable, const Visitor& visit);
+  // `bytes` gets the frame with its header and padding.
+  Failure ReadAgain(const Frame& frame, Buffer* bytes, std::vector<Record>* records);
+  bool HasBadBlock(const Frame& frame) const {
+    return reader_->HasBadBlock(frame.position, frame.end() - frame.position);
+  }
+  uint64_t last_frame() const { return file.header.first_frame + frames.size() - 1; }
+  std::string Place(uint64_t position) const { return file.path + " at " + std::to_string(position); }
+
+  JournalFile file;
+  std::vector<Frame> frames;
+  uint64_t end = 0;            // position after the last frame that counts
+  bool ends_in_frame = false;  // the file ends before its last frame does
+  bool later_frames = false;   // frames that were written after the one at `end` was synced exist behind it
+  std::vector<std::string> warnings;
+
+ private:
+  Failure ReadFrame(uint64_t durable, std::optional<Frame>* frame, std::vector<Record>* records);
+  Failure SalvageFrame(uint64_t durable, Buffer& body, std::optional<Frame>* frame, std::vector<Record>* records);
+  Failure FindSyncedFrameBehind();
+
+  std::unique_ptr<SalvagedFile> reader_;
+};
+
+}  // namespace chronik_log_wal
