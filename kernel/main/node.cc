@@ -297,8 +297,7 @@ Status Node::Impl::StartAdmin() {
   const std::filesystem::path data_dir = std::filesystem::absolute(setup.settings.broker.data_dir);
   auto socket = settings.address.empty() ? admin::ListenOnPath((data_dir / "admin.sock").string())
                                          : admin::ListenOnLoopback(settings.address);
-  if (!socket.ok()) return socket.error();
-  admin_address = socket->address;
+  if (!socket.ok() && socket.error().code != ErrorCode::kNoSpace) return socket.error();
   admin::ProgramFacts facts = Facts();
   const config::BrokerSettings& b = setup.settings.broker;
   std::vector<config::Listener> bound = BoundListeners();
@@ -310,6 +309,11 @@ Status Node::Impl::StartAdmin() {
   admin_api =
       std::make_unique<admin::Api>(broker->admin(), std::move(facts), security->services().audit, admin_thread.get());
   for (const admin::FeatureRoute& route : features.routes) admin_api->Add(route);
+  if (!socket.ok()) {  // only a node that runs can delete a topic to make room
+    CHRONIK_LOG(kWarn) << socket.error() << "; the node runs without this socket until its next start";
+    return {};
+  }
+  admin_address = socket->address;
   admin = std::make_unique<admin::Endpoint>(*admin_thread, admin::Limits{},
                                             [api = admin_api.get()](admin::Request request, admin::Respond respond) {
                                               api->Handle(std::move(request), std::move(respond));

@@ -89,7 +89,8 @@ int JournalPool::Take(JournalFile* out, uint64_t wanted, bool to_begin) {
     }
   }
   if (!out->file) {
-    if (const int error = store_.fs().OpenUncached(out->path, &out->file)) return error;
+    const auto open = [&] { return store_.fs().OpenUncached(out->path, &out->file); };
+    if (const int error = store_.ballast().WithRoom(open)) return error;
   }
   // Old frames serve as well as zeros: their file id is another one.
   if (const int error = out->file->Size(&out->ready)) return error;
@@ -169,7 +170,10 @@ int JournalPool::GiveBack(const JournalFile& file) {
       name = NewName();
   }
   FileSystem& fs = store_.fs();
-  if (const int error = name.empty() ? fs.Remove(file.path) : fs.Rename(file.path, name)) return error;
+  const int renamed = name.empty() ? 0 : fs.Rename(file.path, name);
+  if (renamed != 0 && !IsFull(renamed)) return renamed;
+  if (IsFull(renamed)) name.clear();  // a removal needs no space
+  if (const int error = name.empty() ? fs.Remove(file.path) : 0) return error;
   if (const int error = fs.SyncDirectory(store_.journal_directory())) return error;
   if (name.empty()) return 0;
   const std::scoped_lock lock(mutex_);

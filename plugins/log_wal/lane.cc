@@ -34,7 +34,10 @@ chr_status Lane::Start(std::string* why) {
   // With what fits, but for a part that the flusher may need to free more.
   for (uint64_t reserve = ReserveBytes(); opened.status == CHR_E_NO_SPACE;) {
     reserve = reserve / 2 / kFrameAlign * kFrameAlign;
-    opened = Rotate(0, reserve);
+    (void)store_.ballast().WithRoom([&] {
+      opened = Rotate(0, reserve);
+      return opened.status == CHR_E_NO_SPACE ? ENOSPC : 0;
+    });
     if (reserve == 0) break;
   }
   *why = std::move(opened.message);
@@ -487,13 +490,13 @@ Lane::Outcome Lane::WriteFileStart(JournalFile* next, FrameBuilder& states, uint
         states.Finish({next->header.file_id, frame_sequence_, frame_sequence_ - 1, order, 0, 0, 0});
     error = next->file->WriteAt(kFileHeaderBytes, parts);
   }
+  if (error == 0) error = SyncError(next->file->SyncData());
+  const std::string name = store_.journal_directory() + "/" + JournalFileName(next->header);
+  if (error == 0) error = store_.ballast().WithRoom([&] { return store_.fs().Rename(next->path, name); });
   if (IsFull(error)) {
     (void)store_.fs().Remove(next->path);
     return Failed("starting " + next->path, error);
   }
-  if (error == 0) error = next->file->SyncData();
-  const std::string name = store_.journal_directory() + "/" + JournalFileName(next->header);
-  if (error == 0) error = store_.fs().Rename(next->path, name);
   if (error == 0 && !CHRONIK_MUTANT(journal_name_not_synced))
     error = store_.fs().SyncDirectory(store_.journal_directory());
   if (error != 0) {

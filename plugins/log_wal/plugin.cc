@@ -16,6 +16,8 @@
 namespace chronik_log_wal {
 namespace {
 
+constexpr uint64_t kBallastBytes = 4 << 20;
+
 struct Instance {
   explicit Instance(const chr_host* host) : view(host) {}
   HostView view;
@@ -121,6 +123,7 @@ chr_status Create(const chr_host* host, const char* iface, void** self, chr_erro
     options.recovery_bytes_max = view.BudgetBytes() / 2;
     // Linux takes about 4 KiB for the two inodes.
     options.unsynced_segments_open_max = view.BudgetBytes() / (32 << 10);
+    options.ballast_bytes = kBallastBytes;
     options.flush_threads = bytes("flush_threads", options.flush_threads);
     options.sync_always = view.Text("sync", "always") == "always";
     options.sync_interval_ns = bytes("sync_interval", 100'000'000);

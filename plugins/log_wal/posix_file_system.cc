@@ -89,10 +89,13 @@ class PosixFile : public File {
     const int done = ::sync_file_range(fd_, static_cast<off_t>(position), static_cast<off_t>(size), kWriteAndWait);
     return done == 0 || errno == EINVAL || errno == ENOSYS ? 0 : errno;  // not every filesystem can
   }
+  // Only what is added: XFS wants free space for the whole range, even for the part that is allocated.
   int Allocate(uint64_t size) override {
+    uint64_t before = 0;
+    if (const int error = Size(&before); error != 0 || size <= before) return error;
     int done = 0;
     do {
-      done = ::fallocate(fd_, 0, 0, static_cast<off_t>(size));
+      done = ::fallocate(fd_, 0, static_cast<off_t>(before), static_cast<off_t>(size - before));
     } while (done != 0 && errno == EINTR);
     return done == 0 ? 0 : errno;
   }

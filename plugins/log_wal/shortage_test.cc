@@ -174,6 +174,66 @@ TEST_F(ShortageTest, AStartOnAFullDiskServesReadsAndTakesWhatMakesRoom) {
   ExpectImageAfterPowerCut(1);
 }
 
+// Group 1 has entries in segments and in the journal.
+class BallastTest : public ShortageTest {
+ protected:
+  static Options WithBallast() {
+    Options options = Medium();
+    options.ballast_bytes = 2 << 20;
+    return options;
+  }
+  void SetUp() override {
+    Boot(WithBallast());
+    ASSERT_TRUE(rig_->Open(1).ok());
+    for (int i = 0; i < 100; ++i) Append(1, 1, 30'000);
+    rig_.reset();
+    for (const std::string& path : disk_->Files("/journal/free-")) ASSERT_EQ(disk_->Mount()->Remove(path), 0);
+  }
+  // Before each start, something else takes all that is left.
+  void ExpectStartsAndADeletion(const std::function<void()>& fill) {
+    for (int start = 0; start < 4; ++start) {
+      rig_.reset();
+      fill();
+      ASSERT_NO_FATAL_FAILURE(Boot(WithBallast()));
+      ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+      ExpectImage(1);
+    }
+    rig_->Close(1);
+    ASSERT_EQ(rig_->Destroy(1), CHR_OK);
+    ASSERT_TRUE(rig_->Open(2).ok());
+    AppendOnceThereIsRoom(2);
+    EXPECT_EQ(disk_->Content("/data/ballast").size(), WithBallast().ballast_bytes);
+    EXPECT_EQ(disk_->Files("/data/ballast-").size(), Ballast::kInodes);
+  }
+};
+
+TEST_F(BallastTest, AFullDiskOnWhichNamesNeedSpaceCanBeFreed) {
+  disk_->quirks.free_bytes_for_names = 256 << 10;
+  ExpectStartsAndADeletion([this] {
+    // A start cuts the free space off its journal files, which would be room enough.
+    for (const std::string& path : Journal()) {
+      const std::string content = disk_->Content(path);
+      disk_->Put(path, content.substr(0, AlignUp(content.find_last_not_of('\0') + 1) + kFrameAlign));
+    }
+    disk_->LimitBytes(disk_->BytesUsed());
+  });
+}
+
+TEST_F(BallastTest, ADiskWithoutInodesCanBeFreed) {
+  ExpectStartsAndADeletion([this] { disk_->LimitNames(0); });
+}
+
+TEST_F(BallastTest, ClientsAreRefusedUntilItIsWhole) {
+  disk_->Put("/data/ballast", "");
+  disk_->LimitFiles("/data/ballast", 100'000);
+  Boot(WithBallast());
+  ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+  EXPECT_EQ(rig_->Wait(rig_->Append(1, Continue(model_[1], 1, 10))), CHR_E_NO_SPACE);
+  TruncatePrefix(1, 2);
+  disk_->LimitFiles("", 0);
+  Append(1, 1);
+}
+
 TEST_F(ShortageTest, AStartWithoutRoomForAJournalSaysSo) {
   ASSERT_TRUE(rig_->Open(1).ok());
   Append(1, 1);

@@ -95,6 +95,7 @@ SegmentPtr Store::SegmentToGrow(const Group& group, uint64_t next_index) const {
 }
 
 bool Store::LacksHeadroom(uint64_t bytes) {
+  if (!ballast_.Refill()) return true;
   uint64_t free = 0;
   return copies_on_write_ && fs_->FreeBytes(options_.directory, &free) == 0 &&
          free < bytes + options_.headroom_bytes + static_cast<uint64_t>(std::max<int64_t>(tail_bytes(), 0));
@@ -121,6 +122,7 @@ Failure Store::Start(const chr_log_sink* sink) {
   copies_on_write_ = fs_->AvoidCopyOnWrite(journal_directory());
   Recovery recovery(*this);
   if (Failure recovered = recovery.Run(); !recovered.ok()) return recovered;
+  ballast_.Open();
   if (!options_.sync_always) {
     host_.Log(CHR_LOG_WARN, "sync = \"interval\": a power cut may lose the acknowledged messages of the last interval");
   }

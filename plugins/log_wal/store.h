@@ -17,6 +17,7 @@
 #include <utility>
 #include <vector>
 
+#include "plugins/log_wal/ballast.h"
 #include "plugins/log_wal/blocking_tasks.h"
 #include "plugins/log_wal/eraser.h"
 #include "plugins/log_wal/file_system.h"
@@ -62,6 +63,7 @@ struct Options {
   uint64_t flush_retry_ns = 1'000'000'000;   // after a full disk
   uint64_t erase_delay_ns = 60'000'000'000;  // the minimum of chr_log_policy.erase_ms
   uint64_t headroom_bytes = 16ull << 20;     // see Store::LacksHeadroom
+  uint64_t ballast_bytes = 0;                // see Ballast
   uint64_t file_id_seed = 0;                 // 0: random
 };
 
@@ -124,6 +126,7 @@ class Store {
   void SetFatal(const std::string& why);
   // Of every group that exists and lives there, by id.
   std::map<uint64_t, GroupState> StatesOfLane(uint32_t lane);
+  Ballast& ballast() { return ballast_; }
   JournalPool& pool() { return pool_; }
   ReadCache& read_cache() { return read_cache_; }
   void ExpireReadsLater();
@@ -147,7 +150,8 @@ class Store {
   void RemoveSoon(uint64_t group);      // the files that a drop made superfluous
   void MakeRoomToStart(uint32_t lane);  // on a full disk
   Eraser& eraser() { return eraser_; }
-  // With copy-on-write even an overwrite needs space. True if writing so much would leave too little for deletions.
+  // True if writing so much would leave too little for deletions: the ballast is not whole, or the disk is nearly full
+  // and copies on write, so that even an overwrite needs space.
   bool LacksHeadroom(uint64_t bytes);
   Counters& counters() { return counters_; }
 
@@ -240,6 +244,7 @@ class Store {
   LaneTable lanes_{*this, options_.journals};
 
   UnsyncedFiles unsynced_files_{options_.unsynced_segments_open_max};
+  Ballast ballast_{*fs_, options_.directory, options_.ballast_bytes};
   JournalPool pool_{*this};
   ReadCache read_cache_{options_.read_ahead_bytes};
   Eraser eraser_{*this};
