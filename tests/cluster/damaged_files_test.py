@@ -3,11 +3,12 @@
 node has one topic for each kind of file and each fault. Unreadable blocks are in plugins/log_wal/damaged_files_test.cc."""
 
 import itertools
+import json
 import unittest
 
 import confluent_kafka
 from chronik_process import deadline_for, wait_until
-from cluster_nodes import ClusterTest, SteadyCluster, admin, await_healthy, ctl, read_all
+from cluster_nodes import ClusterTest, SteadyCluster, admin, await_healthy, ctl, read_all, read_records
 
 OPTIONS = '[plugins.log_store]\nplugin = "log_wal"\n'
 
@@ -27,6 +28,8 @@ FAULTS = {"flipped": flip, "short": shorten, "missing": lambda file: file.unlink
 IN_SEGMENTS = {f"{ending}-{fault}": (f".{ending}", FAULTS[fault]) for ending, fault in itertools.product(("log", "rix"), FAULTS)}
 # A flipped bit is corrected in the small record, and fetched again for the large one.
 IN_JOURNAL = {"journal-small": 100, "journal-large": 5000}
+# The restart between the writes begins a term, and these lose the row that says where.
+HIDES_A_TERM = ["rix-short", "rix-missing"]
 TOPICS = ["spared", *IN_SEGMENTS, *IN_JOURNAL]
 
 
@@ -86,6 +89,33 @@ class DamagedFiles(ClusterTest):
             node.start(30)
             for topic in "spared", "journal-small":
                 self.assertEqual(read_all(cluster.addresses, topic), values_of(topic))
+
+    def test_a_single_node_serves_the_rest_after_a_salvage(self):
+        with SteadyCluster(size=1, more="replication_factor = 1\nmin_insync_replicas = 1\n" + OPTIONS) as cluster:
+            node = cluster.nodes[1]
+            self.fill_and_damage(cluster, node)
+            kept = {}
+            for topic in TOPICS:
+                salvage = ["log", "salvage", "--topic", topic, "--partition", 0]
+                if topic in HIDES_A_TERM:
+                    self.assertIn("where their term changes", ctl(node, *salvage, "--accept-loss").stderr)
+                    continue
+                is_whole = topic in ("spared", "journal-small")
+                self.assertEqual(ctl(node, *salvage).returncode, 0 if is_whole else 1, topic)
+                done = ctl(node, "--format", "json", *salvage, "--accept-loss")
+                self.assertEqual(done.returncode, 0, f"{topic}: {done.stderr}")
+                lost = [range(part["first_offset"], part["next_offset"]) for part in json.loads(done.stdout)["given_up"]]
+                kept[topic] = [(offset, value) for offset, value in enumerate(values_of(topic))
+                               if not any(offset in offsets for offsets in lost)]
+            self.assertEqual([len(kept[topic]) for topic in ("log-flipped", "journal-large")], [11, 11])
+            node.start(30)
+            for topic in HIDES_A_TERM:
+                self.run_ctl(node, "topic", "delete", topic)
+            write(cluster.addresses, kept)
+            for topic, before in kept.items():
+                records = [(offset, value) for offset, _, value in read_records(cluster.addresses, topic)]
+                self.assertEqual(records, before + list(enumerate(values_of(topic), 12)), topic)
+            await_healthy([node])
 
     def test_one_node_of_three_fetches_everything_again(self):
         with SteadyCluster(more="replication_factor = 3\n" + OPTIONS) as cluster:

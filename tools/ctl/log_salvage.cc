@@ -109,16 +109,18 @@ GroupId FindOnlyReplica(const metadata::MetadataImage& image, const LogSelector&
 
 std::string DescribeLoss(const LogSelector& selector, const std::vector<DamagedRange>& ranges) {
   constexpr size_t kRangesNamed = 10;
-  int64_t offsets = 0;
+  int64_t records = 0;
   std::string named;
   for (size_t i = 0; i < ranges.size(); ++i) {
     const auto& [begin, end] = ranges[i];
-    offsets += end.offset - begin.offset;
-    if (i < kRangesNamed && end.offset > begin.offset)
-      named += ", " + std::to_string(begin.offset.value) + " to " + std::to_string(end.offset.value - 1);
+    records += end.offset - begin.offset;
+    if (i >= kRangesNamed || end.offset == begin.offset) continue;
+    named += (named.empty() ? " (offsets " : ", ") + std::to_string(begin.offset.value) + " to " +
+             std::to_string(end.offset.value - 1);
   }
-  return selector.topic + "-" + std::to_string(selector.partition) + " loses the records at " +
-         std::to_string(offsets) + " offsets" + named + (ranges.size() > kRangesNamed ? ", and more" : "");
+  if (!named.empty()) named += ranges.size() > kRangesNamed ? ", and more)" : ")";
+  return selector.topic + "-" + std::to_string(selector.partition) + " loses up to " + std::to_string(records) +
+         (records == 1 ? " record" : " records") + named;
 }
 
 }  // namespace
