@@ -22,7 +22,7 @@ set(CHRONIK_MUTATED_SOURCES
   kernel/raft/configuration.cc kernel/raft/election.cc kernel/raft/floor.cc kernel/raft/follower.cc kernel/raft/membership.cc
   kernel/raft/quiescence.cc kernel/raft/raft.cc kernel/raft/read_barrier.cc kernel/raft/replication.cc
   kernel/replica/apply.cc kernel/replica/full_followers.cc kernel/replica/in_sync.cc kernel/replica/replica.cc
-  kernel/replica/snapshots.cc
+  kernel/replica/repair.cc kernel/replica/snapshots.cc
   features/queues/pure/delivery.cc
   kernel/archive/sink/chunk_upload.cc
   kernel/stores/catalog.cc kernel/stores/catch_up_room.cc kernel/stores/placement.cc kernel/stores/replacement.cc

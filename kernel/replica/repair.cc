@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "kernel/base/log.h"
+#include "kernel/base/mutation.h"
 #include "kernel/replica/replica.h"
 
 namespace chronik::replica {
@@ -75,7 +76,8 @@ void Repair::OnUnreadable(const log::ReadRequest& read, const Error& error) {
 // A disk answers for a bad sector with an error, and so do btrfs and ZFS for a wrong checksum.
 bool Repair::IsDamage(const Error& error) const {
   const bool bad_block = failed_tries_ >= kTriesOfABadBlock && replica_.can_rewrite() && !replica_.Alone();
-  return error.code == ErrorCode::kCorrupt || (error.code == ErrorCode::kStorage && bad_block);
+  return error.code == ErrorCode::kCorrupt ||
+         (error.code == ErrorCode::kStorage && bad_block && !CHRONIK_MUTANT(bad_sector_is_never_repaired));
 }
 
 void Repair::TryUnreadable() {

@@ -99,7 +99,8 @@ Failure FoundJournal::SalvageFrame(uint64_t durable, Buffer& body, std::optional
   const Frame damaged = std::exchange(*frame, std::nullopt).value_or(Frame{});
   std::optional<Salvage> salvage = SalvageFrameBody(damaged.header, body);
   if (!salvage && HasBadBlock(damaged)) return Io(Place(end), EIO);
-  if (salvage && salvage->may_be_torn && !HasBadBlock(damaged) && damaged.header.sequence > durable) {
+  const bool may_be_torn = salvage && (salvage->may_be_torn || CHRONIK_MUTANT(flipped_last_commit_is_dropped));
+  if (may_be_torn && !HasBadBlock(damaged) && damaged.header.sequence > durable) {
     if (Failure f = FindSyncedFrameBehind(); !f.ok()) return f;
     if (!later_frames) salvage.reset();
   }

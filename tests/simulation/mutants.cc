@@ -121,6 +121,8 @@ constexpr Mutant kMutants[] = {
     {"own_clock_decides", "a clock that is ahead empties a partition", "swarm:clock-ahead", 20, 1},
     {"tombstones_forget_readers", "a consumer keeps a deleted key", "swarm:long-absence", 20, 1},
     {"deposed_leader_acknowledges", "a pause loses records with acks=1", "swarm:short-stall", 20, 1},
+    {"flipped_last_commit_is_dropped", "it is voted away", "swarm:damaged-commit", 20, 1},
+    {"bad_sector_is_never_repaired", "it is read again for ever", "swarm:bad-sector", 20, 1},
     {"empty_store_is_trusted", "logs are created anew on an unmounted disk", "swarm:store-faults", 60, 4},
     {"old_store_is_trusted", "one disk comes back from a snapshot", "swarm:store-faults", 60, 1},
     {"room_is_not_reserved", "a rebuild takes on more than fits", "swarm:tight-stores", 60, 4},

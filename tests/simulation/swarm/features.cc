@@ -47,6 +47,8 @@ constexpr auto kFeatureRows = std::to_array<FeatureRow>({
     {.name = "clock-ahead", .excludes = Bit(Feature::kOneNode)},
     {.name = "slow-disk", .excludes = Bit(Feature::kOneNode)},
     {.name = "short-stall", .excludes = Bit(Feature::kOneNode)},
+    {.name = "damaged-commit", .excludes = Bit(Feature::kOneNode) | Bit(Feature::kDatacenters)},
+    {.name = "bad-sector", .excludes = Bit(Feature::kOneNode)},
     {.name = "configs"},
     {.name = "delete-records"},
     {.name = "topics"},

@@ -39,16 +39,18 @@ enum class Feature : uint8_t {
   kFullDisk,
   kCorruptDisk,
   kSinkFaults,
-  kSinkOutage,   // lasts until the disks are full
-  kLongAbsence,  // of a node, beyond delete.retention.ms
-  kSlowReturn,   // of a node, behind a slow link or with a slow disk
-  kStoreFaults,  // one store fills, hangs, fails, or comes back empty or old
-  kMoveCrashes,  // the power fails at each write of a move between stores
-  kTightStores,  // more has to be copied than the stores have room for
-  kBrokenLink,   // lasts, beside a change of configs
-  kClockAhead,   // of a leader, by more than the retention
-  kSlowDisk,     // of a leader, until it has handed over
-  kShortStall,   // of a leader that takes records with acks=0 and acks=1
+  kSinkOutage,     // lasts until the disks are full
+  kLongAbsence,    // of a node, beyond delete.retention.ms
+  kSlowReturn,     // of a node, behind a slow link or with a slow disk
+  kStoreFaults,    // one store fills, hangs, fails, or comes back empty or old
+  kMoveCrashes,    // the power fails at each write of a move between stores
+  kTightStores,    // more has to be copied than the stores have room for
+  kBrokenLink,     // lasts, beside a change of configs
+  kClockAhead,     // of a leader, by more than the retention
+  kSlowDisk,       // of a leader, until it has handed over
+  kShortStall,     // of a leader that takes records with acks=0 and acks=1
+  kDamagedCommit,  // at the end of a journal, while the only other copy is down
+  kBadSector,
 
   // Operators' actions
   kConfigs,

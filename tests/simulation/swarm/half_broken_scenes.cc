@@ -58,6 +58,17 @@ bool LeadsWithFastMajority(World& world, size_t slot) {
   });
 }
 
+// In the middle of a sector, where no torn write could have left it.
+void FlipBitInJournals(World& world, size_t slot, const std::string& value) {
+  chronik_log_wal::FaultyDisk& disk = world.cluster.disk(slot).inner();
+  for (const std::string& path : disk.Files("/journal/j-")) {
+    size_t at = disk.Content(path).find(value);
+    if (at == std::string::npos) continue;
+    while (at % 64 != 32) ++at;
+    disk.FlipBit(path, at);
+  }
+}
+
 }  // namespace
 
 void BrokenLink(World& world, Traffic& traffic) {
@@ -129,6 +140,40 @@ void ShortStall(World& world, Traffic& /*traffic*/) {
                      std::to_string(copies) + " times"};
     }
   }
+}
+
+// Two replicas have acknowledged a record. One comes back with a flipped bit in it, and meets the third, which lacks
+// it.
+void DamagedCommit(World& world, Traffic& /*traffic*/) {
+  using Cluster = brokers::Cluster;
+  const ScratchTopic topic(world, {});
+  const size_t leader = topic.Leader();
+  std::vector<NodeId> followers = topic.Holders();
+  std::erase(followers, NodeId(leader + 1));
+  if (followers.size() != 2) return;
+  const size_t damaged = followers[0].value - 1;
+  const size_t lagging = followers[1].value - 1;
+  const std::string value = "<" + std::string(world.random().OneIn(2) ? 100 : 3000, 'v') + ">";
+  world.cluster.Kill(lagging, Cluster::Loss::kProcess, Cluster::kUntilStarted);
+  const bool acked = topic.Write(leader, "key", value);
+  for (const size_t slot : {leader, damaged}) world.cluster.Kill(slot, Cluster::Loss::kProcess, Cluster::kUntilStarted);
+  if (acked) FlipBitInJournals(world, damaged, value);
+  for (const size_t slot : {damaged, lagging}) world.cluster.StartLater(slot, 1ms);
+  world.client.Sleep(4s);
+  world.cluster.StartLater(leader, 1ms);
+  world.client.AwaitSettled();
+  if (acked && topic.Count(value) != 1) throw Violated{"an acknowledged record is voted away beside an intact copy"};
+}
+
+// The audit then reads every replica, and so waits for the repair.
+void BadSector(World& world, Traffic& traffic) {
+  traffic.RunFor(1s);
+  chronik_log_wal::FaultyDisk& disk = world.cluster.disk(world.client.AnySlot()).inner();
+  std::vector<std::string> files = disk.Files("/groups/" + std::to_string(world.AnyPartition().group.value) + "-");
+  std::erase_if(files, [&](const std::string& path) { return !path.ends_with(".log") || disk.Content(path).empty(); });
+  if (files.empty()) return;
+  const std::string& path = files[world.random().Below(files.size())];
+  disk.FailBlock(path, world.random().Below(disk.Content(path).size()));
 }
 
 // A consumer may read the value from the replica that returns, and has delete.retention.ms to get to the tombstone.

@@ -31,6 +31,7 @@ std::vector<Scene> DrawScenes(World& world) {
                                {Feature::kClockAhead, &ClockAhead},
                                {Feature::kSlowDisk, &SlowDisk},
                                {Feature::kShortStall, &ShortStall},
+                               {Feature::kDamagedCommit, &DamagedCommit},
                                {Feature::kSinkOutage, &SinkOutage},
                                {Feature::kMissingSink, &MissingSink},
                                {Feature::kOtherSink, &OtherSink},
@@ -51,6 +52,7 @@ std::vector<Scene> DrawScenes(World& world) {
                                {Feature::kCalm, &Calm}};
   for (size_t i = 1; i < scenes.size(); ++i) std::swap(scenes[i], scenes[world.random().Below(i + 1)]);
   // Corruption may stay unnoticed, so no scene follows that leaves a single copy.
+  scenes.push_back({Feature::kBadSector, &BadSector});
   scenes.push_back({Feature::kCorruptDisk, &CorruptDisk});
   scenes.push_back({Feature::kRestore, &Restore});
   std::erase_if(scenes, [&](const Scene& scene) { return !world.Has(scene.feature); });

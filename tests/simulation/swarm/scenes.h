@@ -20,6 +20,8 @@ void BrokenLink(World& world, Traffic& traffic);
 void ClockAhead(World& world, Traffic& traffic);
 void SlowDisk(World& world, Traffic& traffic);
 void ShortStall(World& world, Traffic& traffic);
+void DamagedCommit(World& world, Traffic& traffic);
+void BadSector(World& world, Traffic& traffic);
 void ReturnWithDeletedValue(World& world, Traffic& traffic);
 
 // store_scenes.cc

@@ -56,8 +56,8 @@ void World::DrawVolumes() {
 std::string World::DrawShape() {
   if (Has(Feature::kOneNode)) return "a";
   if (!Has(Feature::kDatacenters)) return Has(Feature::kDecommission) || random().OneIn(3) ? "aaaa" : "aaa";
-  const bool loses_disks = Has(Feature::kReplaceDisk) || Has(Feature::kCorruptDisk) || Has(Feature::kOldCopy) ||
-                           Has(Feature::kStoreFaults) || Has(Feature::kTightStores);
+  const bool loses_disks = Has(Feature::kReplaceDisk) || Has(Feature::kCorruptDisk) || Has(Feature::kBadSector) ||
+                           Has(Feature::kOldCopy) || Has(Feature::kStoreFaults) || Has(Feature::kTightStores);
   return loses_disks || Has(Feature::kDecommission) ? "aabbcc" : "aabb";
 }
 
