@@ -336,17 +336,23 @@ std::vector<NodeId> Links::Members() {
   return members;
 }
 
+// A node that is still starting knows no members. It takes the word of its relay, which forwards between members only.
+bool Links::MayBeMember(const Peer& peer, uint64_t incarnation) const {
+  const auto is_known = [](const auto& other) { return other.second.present_generation.has_value(); };
+  return peer.present_incarnation == incarnation || std::ranges::none_of(known_, is_known);
+}
+
 bool Links::Relays(NodeId peer) {
   const std::lock_guard lock(mutex_);
   const auto known = known_.find(peer);
   return known != known_.end() && known->second.revision >= kRelayRevision &&
-         known->second.incarnation == known->second.present_incarnation;
+         MayBeMember(known->second, known->second.incarnation);
 }
 
 bool Links::AdmitMember(NodeId peer, const Hello& hello) {
   const std::lock_guard lock(mutex_);
   const auto known = known_.find(peer);
-  if (known == known_.end() || known->second.present_incarnation != hello.incarnation) return false;
+  if (known == known_.end() || !MayBeMember(known->second, hello.incarnation)) return false;
   if (!CheckHello(hello_, hello).ok() || !CheckLife(known->second, hello).ok()) return false;
   known->second.incarnation = hello.incarnation;
   known->second.revision = hello.revision;

@@ -131,6 +131,7 @@ class Links final : private Relay::Network {
   size_t OnHelloAsked(void* out, size_t cap);
   Status CheckLife(const Peer& peer, const Hello& theirs) const;
   Status CheckRoom() const;
+  bool MayBeMember(const Peer& peer, uint64_t incarnation) const;
   void OnPeer(NodeId id, bool up, chr_status status, std::string why);
   Status OnHello(NodeId peer, chr_str identity, chr_str hello);
   void LogRefusal(NodeId id, Peer& peer, const std::string& why);
