@@ -165,12 +165,7 @@ Result<OpenedGroup> LogStore::OpenGroup(GroupId id, ShardId lane_id, bool create
   OpenedGroup out;
   chr_status status = table_.open_group(self_, id.value, lane_id.value, create ? 1 : 0, &out.handle, &bounds, &error);
   if (status < 0) return FromAbi(status, error.message);
-  if (bounds.fault_lo != 0) {
-    CloseGroup(out.handle);
-    return Error{ErrorCode::kCorrupt, "group " + std::to_string(id.value) + " has damaged entries [" +
-                                          std::to_string(bounds.fault_lo) + ", " + std::to_string(bounds.fault_hi) +
-                                          ") and no peer to repair them from"};
-  }
+  out.first_damaged = LogIndex(bounds.fault_lo);
   out.bounds = FromAbi(bounds);
 
   status = ReadTerms(out.handle, &out.terms);

@@ -47,6 +47,7 @@ struct OpenedGroup {
   std::vector<raft::TermStart> terms;
   Bytes checkpoint;                        // empty: none
   std::optional<Error> checkpoint_damage;  // there is one, and it cannot be read
+  LogIndex first_damaged = {};             // entries from here on may fail when they are read; 0: none is known to
 };
 
 // What to make durable as one unit. Completed with the store's verdict.

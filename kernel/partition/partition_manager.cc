@@ -124,6 +124,7 @@ void PartitionManager::Stop(Task done) {
   CHRONIK_CHECK_THREAD(shard_.executor);
   cleaner_.Stop();
   scrubber_.Stop();
+  damage_scanner_.Stop();
   tier_prober_.Stop();
   retention_timer_.Cancel();
   stopping_ = true;
@@ -220,7 +221,7 @@ PartitionManager::Condition PartitionManager::Inspect() {
   for (const auto& [group, partition] : shard_.partitions) {
     const replica::Replica& replica = partition->replica();
     if (replica.damaged() || partition->corrupt()) condition.damaged.insert(group);
-    if (replica.failed() || replica.damaged()) {
+    if (replica.failed() || replica.damaged() || damage_scanner_.Suspects(group)) {
       condition.faults[group] = model::ReplicaFault::kFailed;
     } else if (replica.writes_refused() || (!hung_.empty() && hung_.contains(slots_.at(group).store))) {
       condition.faults[group] =
@@ -313,6 +314,7 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
       std::clamp<uint64_t>(settings.read_bytes_per_shard / slots_.size(), 4 << 10, options.replay_bytes));
   const auto log = std::move(slot.log);
   if (assignment.rejoined && log->bounds.last_index > LogIndex{}) in_doubt_[group] = assignment;
+  damage_scanner_.OnOpened(group, log->first_damaged);
   auto& partition = shard_.partitions[group];
   partition = std::make_unique<Partition>(
       shard_.executor, slot.store->log(), shard_.cache, with_.events, with_.metrics, shard_.refused, shard_.producers,

@@ -18,6 +18,7 @@
 #include "kernel/model/local_replica.h"
 #include "kernel/model/node_status.h"
 #include "kernel/model/settings.h"
+#include "kernel/partition/damage_scanner.h"
 #include "kernel/partition/log_cleaner.h"
 #include "kernel/partition/log_move.h"
 #include "kernel/partition/log_scrubber.h"
@@ -126,6 +127,7 @@ class PartitionManager {
   const Dependencies with_;
   LogCleaner cleaner_;
   LogScrubber scrubber_;
+  DamageScanner damage_scanner_{shard_};
   TierProber tier_prober_{shard_, with_.settings.archive.lease_interval};
   std::unique_ptr<ShardArchive> archive_;  // null without a sink
   std::map<GroupId, Slot> slots_;

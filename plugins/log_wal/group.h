@@ -54,6 +54,7 @@ class Group {
   uint64_t rewrites = 0;    // counts segments that a rewrite replaced
   std::set<std::string> dead_files;  // segments that are no part of the log any more
   std::string damage;                // found while replaying; the group cannot be opened
+  bool lost_entries = false;         // the start has found entries that fail when they are read
   chr_log_policy policy{};
   bool open = false;
   bool exists = false;  // something of it was made durable

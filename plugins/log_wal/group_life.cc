@@ -101,6 +101,10 @@ Failure Store::OpenGroup(uint64_t id, uint32_t host_lane, bool create, chr_log_g
   }
   group->ResetSubmitted();
   group->FillBounds(bounds);
+  if (std::exchange(group->lost_entries, false) && bounds->struct_size >= sizeof *bounds) {
+    bounds->fault_lo = bounds->first_index;
+    bounds->fault_hi = bounds->last_index + 1;
+  }
   auto handle = std::make_unique<chr_log_group>(chr_log_group{group, host_lane});
   *out = handle.get();
   const std::scoped_lock handles_lock(handles_mutex_);

@@ -375,6 +375,7 @@ uint64_t Recovery::AddToTail(const Record& record) {
   for (const auto& [meta, payload, is_damaged] : record.entries) {
     if (meta.index < group->state.first_index || !tails_[group->id].Keeps(record_number_, meta.index)) continue;
     group->tail.push_back({meta, meta.size > 0 ? Buffer::Copy(payload.data(), payload.size()) : Buffer(), is_damaged});
+    group->lost_entries |= is_damaged;
     group->tail_bytes += meta.size;
     store_.tail_bytes_.fetch_add(meta.size);
     bytes += kBytesPerEntry + meta.size;
@@ -535,6 +536,8 @@ Failure Recovery::CheckGroups() {
       return Corrupt(group->directory + ": the journal goes on after it was destroyed");
     if (Failure f = FindDeadFiles(group); !f.ok()) return f;
     CheckTerms(*group);
+    const auto lacks_rows = [](const SegmentPtr& segment) { return segment->lacks_index; };
+    group->lost_entries = incomplete_.contains(id) || std::ranges::any_of(group->segments, lacks_rows);
     known.insert(group->directory);
   }
   std::vector<std::string> names;
