@@ -56,10 +56,7 @@ class DamagedFiles(ClusterTest):
             cluster.create(topic)
         write(cluster.addresses, IN_SEGMENTS)
         self.await_copies(node, IN_SEGMENTS)
-        found = list((node.data_dir / "log_store/journal").glob("j-*"))
-        self.assertEqual(node.terminate(), 0)
-        node.start(30)
-        wait_until(lambda: not any(file.exists() for file in found), 30, "what the journal had is in segments")
+        self.move_to_segments(node)
         write(cluster.addresses, ["spared", *IN_JOURNAL])
         self.await_copies(node, IN_JOURNAL)
         self.assertEqual(node.terminate(), 0)
@@ -72,6 +69,12 @@ class DamagedFiles(ClusterTest):
             (journal,) = files_with(node, "j-*", value)
             flip(journal, journal.read_bytes().index(value) + 50)
         shorten(node.data_dir / "log_store/journal/flushed")
+
+    def move_to_segments(self, node):
+        found = list((node.data_dir / "log_store/journal").glob("j-*"))
+        self.assertEqual(node.terminate(), 0)
+        node.start(30)
+        wait_until(lambda: not any(file.exists() for file in found), 30, "what the journal had is in segments")
 
     def await_copies(self, node, topics):
         for topic in topics:
@@ -116,6 +119,38 @@ class DamagedFiles(ClusterTest):
                 records = [(offset, value) for offset, _, value in read_records(cluster.addresses, topic)]
                 self.assertEqual(records, before + list(enumerate(values_of(topic), 12)), topic)
             await_healthy([node])
+
+    def test_a_salvage_shows_no_record_whose_abort_marker_is_lost(self):
+        with SteadyCluster(size=1, more="replication_factor = 1\nmin_insync_replicas = 1\n" + OPTIONS) as cluster:
+            node = cluster.nodes[1]
+            cluster.create("t")
+            producer = confluent_kafka.Producer({"bootstrap.servers": cluster.addresses, "transactional.id": "x", "log_level": 0})
+            producer.init_transactions(deadline_for(30))
+            for value in b"first", b"<aborted>", b"last":
+                producer.begin_transaction()
+                producer.produce("t", value)
+                producer.flush(deadline_for(30))
+                (producer.abort_transaction if value == b"<aborted>" else producer.commit_transaction)(deadline_for(30))
+            self.assertEqual(read_all(cluster.addresses, "t"), [b"first", b"last"])
+            self.move_to_segments(node)
+            self.assertEqual(node.terminate(), 0)
+            (segment,) = files_with(node, "*.log", b"<aborted>")
+            flip(segment, segment.read_bytes().index(b"<aborted>") + 40)
+            self.assertEqual(ctl(node, "log", "salvage", "--topic", "t", "--partition", 0, "--accept-loss").returncode, 0)
+            node.start(30)
+            self.assertEqual(read_all(cluster.addresses, "t"), [b"first", b"last"])
+
+    def test_a_follower_repairs_a_short_segment_that_nobody_reads(self):
+        with SteadyCluster(more="replication_factor = 3\n" + OPTIONS) as cluster:
+            cluster.create("t")
+            write(cluster.addresses, ["t"])
+            node = cluster.nodes[cluster.leaders("t", 1)[0] % 3 + 1]
+            self.await_copies(node, ["t"])
+            self.move_to_segments(node)
+            self.assertEqual(node.terminate(), 0)
+            shorten(*files_with(node, "*.log", values_of("t")[0]))
+            node.start(30)
+            node.await_log("are repaired", 60)
 
     def test_one_node_of_three_fetches_everything_again(self):
         with SteadyCluster(more="replication_factor = 3\n" + OPTIONS) as cluster:

@@ -2,12 +2,16 @@
 // `chronikctl log salvage`: gives up the damaged entries of a partition that has no other replica. They become gaps, as
 // after compaction, so every other record keeps its offset.
 #include <algorithm>
+#include <iterator>
+#include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "kernel/base/wire.h"
 #include "kernel/log/gap.h"
 #include "kernel/main/identity.h"
+#include "kernel/records/batch.h"
 #include "kernel/replica/checkpoint.h"
 #include "tools/ctl/log.h"
 #include "tools/ctl/loss.h"
@@ -37,10 +41,34 @@ bool MeetsDamage(OfflineStore& store, LogIndex from, const std::function<bool(co
   return !read.ok();
 }
 
+// The batches of the transactions that are open at a place in the log, by producer.
+class UndecidedBatches {
+ public:
+  void Pass(const log::Entry& entry) {
+    if (entry.meta.kind != raft::EntryKind::kData) return;
+    const auto batch = records::BatchView::Parse(entry.body);
+    if (!batch.ok() || !batch->is_transactional()) return;
+    if (batch->is_control()) return void(batches_.erase(batch->producer_id()));
+    batches_[batch->producer_id()].push_back(
+        {{entry.meta.index, entry.meta.base_offset}, {entry.meta.index + 1, entry.meta.next_offset()}});
+  }
+  void MoveTo(std::vector<DamagedRange>& ranges) {
+    for (const auto& [producer, batches] : std::exchange(batches_, {}))
+      std::ranges::copy(batches, std::back_inserter(ranges));
+  }
+
+ private:
+  std::map<ProducerId, std::vector<DamagedRange>> batches_;
+};
+
+// A damaged entry may have been an abort marker. So the transactions that are open before it are given up too, as their
+// records would otherwise pass for committed.
 std::vector<DamagedRange> FindDamagedRanges(OfflineStore& store, const log::Bounds& bounds) {
   std::vector<DamagedRange> ranges;
+  UndecidedBatches undecided;
   LogPoint next{bounds.first_index, bounds.first_offset};
-  const auto pass = [&next](const log::Entry& entry) {
+  const auto pass = [&](const log::Entry& entry) {
+    undecided.Pass(entry);
     next = {entry.meta.index + 1, entry.meta.next_offset()};
     return true;
   };
@@ -52,9 +80,11 @@ std::vector<DamagedRange> FindDamagedRanges(OfflineStore& store, const log::Boun
     };
     for (LogIndex index = next.index + 1; MeetsDamage(store, index, stop);) index = index + 1;
     if (end.index <= next.index) throw Failure(kFailed, "the log reads differently each time; check the disk");
+    if (end.offset > next.offset) undecided.MoveTo(ranges);
     ranges.push_back({next, end});
     next = end;
   }
+  std::ranges::sort(ranges, {}, [](const DamagedRange& range) { return range.begin.index; });
   return ranges;
 }
 
