@@ -378,7 +378,7 @@ void PartitionWriter::WriteMarker(const model::TransactionMarker& marker, Callba
   info.transactional = true;
   info.producer_id = marker.producer_id;
   info.producer_epoch = marker.producer_epoch;
-  info.max_timestamp = context_.executor.WallNow();
+  info.max_timestamp = context_.AgreedNow();
   Append(records::BuildEndMarker(marker.producer_id, marker.producer_epoch, *info.marker, info.max_timestamp), info,
          model::Acks::kAll, std::move(answer));
 }
@@ -393,7 +393,7 @@ void PartitionWriter::Append(Bytes records, const records::BatchInfo& info, mode
   }
   replica::Proposal proposal;
   proposal.offset_count = static_cast<uint32_t>(info.record_count);
-  const WallTime now = context_.executor.WallNow();
+  const WallTime now = context_.AgreedNow();
   // What says no time is as old as its entry: retention would take it for older than everything.
   proposal.max_timestamp = Milliseconds(info.max_timestamp < WallTime{} ? now : info.max_timestamp);
   int64_t log_append_time_ms = -1;
