@@ -9,6 +9,7 @@ namespace chronik::stores {
 
 void CatchUpRoom::OnMeasured(model::DiskRoom room, uint32_t high_percent, Instant now) {
   const std::scoped_lock lock(mutex_);
+  if (now < writing_until_) room.used_bytes = std::max(room.used_bytes, room_.used_bytes);
   room_ = room;
   limit_percent_ = (high_percent + 100) / 2;
   std::erase_if(paused_, [now](const auto& one) { return now - one.second >= kPauseLifetime; });
@@ -25,6 +26,7 @@ bool CatchUpRoom::Admit(GroupId group, uint64_t bytes, uint64_t rest_bytes, Inst
   }
   paused_.erase(group);
   room_.used_bytes += bytes;
+  writing_until_ = now + kWriteTime;
   return true;
 }
 

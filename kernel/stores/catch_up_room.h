@@ -24,6 +24,8 @@ class CatchUpRoom {
  public:
   // A leader keeps sending to a paused follower, so one that has not asked for this long is gone.
   static constexpr std::chrono::seconds kPauseLifetime{10};
+  // What was admitted may take so long to reach the disk, and to show in a measurement.
+  static constexpr std::chrono::milliseconds kWriteTime{500};
   static constexpr uint32_t kAlmostFullPercent = 95;
 
   void OnMeasured(model::DiskRoom room, uint32_t high_percent, Instant now);
@@ -37,6 +39,7 @@ class CatchUpRoom {
  private:
   mutable std::mutex mutex_;
   model::DiskRoom room_;  // with the bytes that were admitted since the measurement
+  Instant writing_until_;
   uint32_t limit_percent_ = 100;
   std::map<GroupId, Instant> paused_;  // the latest refusal
 };

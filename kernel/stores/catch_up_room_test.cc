@@ -24,6 +24,16 @@ TEST(CatchUpRoomTest, ACopyPassesTheLimitOnlyIfItLeavesHalfOfTheRest) {
   EXPECT_EQ(CopyInto({}, 5000), 5000U);
 }
 
+TEST(CatchUpRoomTest, AMeasurementDoesNotForgetWhatIsStillBeingWritten) {
+  CatchUpRoom room;
+  room.OnMeasured({1000, 500}, 80, {});
+  EXPECT_TRUE(room.Admit(GroupId(2), 400, 400, {}));
+  room.OnMeasured({1000, 500}, 80, {});
+  EXPECT_FALSE(room.Admit(GroupId(2), 400, 0, {}));
+  room.OnMeasured({1000, 500}, 80, Instant{} + CatchUpRoom::kWriteTime);
+  EXPECT_TRUE(room.Admit(GroupId(2), 400, 0, {}));
+}
+
 TEST(CatchUpRoomTest, APauseEndsWithRoomOrWithItsReplica) {
   CatchUpRoom room;
   room.OnMeasured({1000, 950}, 80, {});
