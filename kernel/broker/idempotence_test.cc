@@ -87,13 +87,16 @@ TEST_F(ClusterTest, AProducerGoesOnAfterAGapThatMayHaveHadItsLastBatches) {
   for (const int64_t producer : {7, 8}) ASSERT_EQ(produce(producer, 0), none);
   WireWriter forgotten;
   forgotten.Put(ProducerId(7));
-  replica::Proposal gap;
-  gap.kind = raft::EntryKind::kGap;
-  gap.offset_count = 2;
-  gap.body = Bytes::Copy(forgotten.bytes());
-  replica::Replica& leader = At(1).controller().context().shards.of(ref.group).Find(ref.group)->replica();
-  ASSERT_TRUE(leader.Propose(std::move(gap), replica::WaitFor::kCommitted, [](const Status&) {}).ok());
-  Until([&] { return leader.high_watermark() == Offset(4); });
+  // Only a follower is sent gaps, so the leader's parts get this one directly.
+  partition::Partition& leader = *At(1).controller().context().shards.of(ref.group).Find(ref.group);
+  const log::Entry gap{{.index = leader.replica().applied().index,
+                        .term = Term(1),
+                        .base_offset = Offset(2),
+                        .kind = raft::EntryKind::kGap},
+                       -1,
+                       Bytes::Copy(forgotten.bytes())};
+  leader.retention().OnApplied(gap);
+  ASSERT_TRUE(leader.context().state.Apply(gap, WallTime()).ok());
 
   for (const int64_t producer : {7, 8}) EXPECT_EQ(produce(producer, 3), ErrorCode::kNotLeader);
   EXPECT_EQ(produce(7, 3), none);

@@ -123,7 +123,8 @@ TEST(SimulatedStoreTest, DamageOnTheDiskIsNeverReadAsData) {
     ASSERT_TRUE(workload.Round(milliseconds(300), End::kPowerFails)) << "seed " << seed << ": " << workload.trouble();
     workload.scheduler().After(milliseconds(300), [&] { workload.disk().MisdirectNextSync(); });
     ASSERT_TRUE(workload.Round(milliseconds(400), End::kPowerFails)) << "seed " << seed << ": " << workload.trouble();
-    for (int i = 0; i < 3; ++i) EXPECT_NE(workload.disk().FlipRandomBit(), "");
+    // A start corrects most single bits.
+    for (int i = 0; i < 12; ++i) EXPECT_NE(workload.disk().FlipRandomBit(), "");
     workload.ExpectDamage();
     ASSERT_TRUE(workload.Round(milliseconds(300), End::kOrderly)) << "seed " << seed << ": " << workload.trouble();
     refused += workload.refused();

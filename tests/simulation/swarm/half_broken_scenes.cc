@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/simulation/swarm/audit.h"
 #include "tests/simulation/swarm/operations.h"
 #include "tests/simulation/swarm/scenes.h"
 #include "tests/simulation/swarm/scratch_topic.h"
@@ -80,6 +81,7 @@ void BrokenLink(World& world, Traffic& traffic) {
   traffic.Start();
   CutLink(world, controller, cut_off);
   world.client.Sleep(world.random().Between(0s, 3s));
+  if (world.random().OneIn(3)) Restart(world, cut_off);
   topic.Configure("segment.ms", "1001", cut_off);
   const auto has_it = [&, version = world.cluster.NewestImage()->version()] {
     brokers::Node* const node = world.cluster.serving(cut_off);
@@ -165,15 +167,29 @@ void DamagedCommit(World& world, Traffic& /*traffic*/) {
   if (acked && topic.Count(value) != 1) throw Violated{"an acknowledged record is voted away beside an intact copy"};
 }
 
-// The audit then reads every replica, and so waits for the repair.
+// The entry has to be repaired long before its replica would be copied anew.
 void BadSector(World& world, Traffic& traffic) {
-  traffic.RunFor(1s);
-  chronik_log_wal::FaultyDisk& disk = world.cluster.disk(world.client.AnySlot()).inner();
-  std::vector<std::string> files = disk.Files("/groups/" + std::to_string(world.AnyPartition().group.value) + "-");
-  std::erase_if(files, [&](const std::string& path) { return !path.ends_with(".log") || disk.Content(path).empty(); });
+  const model::PartitionRef ref = world.Partitions().front();
+  const size_t slot = world.client.LeaderOf(ref.group);
+  chronik_log_wal::FaultyDisk& disk = world.cluster.disk(slot).inner();
+  std::vector<std::string> files;
+  for (int round = 0; round < 10 && files.empty(); ++round) {
+    traffic.RunFor(1s);
+    files = disk.Files("/groups/" + std::to_string(ref.group.value) + "-");
+    std::erase_if(files,
+                  [&](const std::string& path) { return !path.ends_with(".log") || disk.Content(path).empty(); });
+  }
   if (files.empty()) return;
   const std::string& path = files[world.random().Below(files.size())];
   disk.FailBlock(path, world.random().Below(disk.Content(path).size()));
+  // This empties its caches. After a kill the start itself would meet the sector, and the replica be copied anew.
+  world.cluster.Shutdown(slot, 50ms);
+  const auto is_readable = [&] {
+    const replica::Replica* const replica = world.client.ReplicaAt(slot, ref.group);
+    return replica == nullptr || (!replica->damaged() && CheckReplica(world, world.client, slot, ref).has_value());
+  };
+  world.client.Sleep(2s);
+  if (!world.client.Poll(20s, is_readable)) throw Violated{"a bad sector is not repaired"};
 }
 
 // A consumer may read the value from the replica that returns, and has delete.retention.ms to get to the tombstone.
