@@ -49,11 +49,12 @@ void Impl::ResetElectionTimer() {
       options_.election_ticks + Random(options_.election_ticks) + priority_ * (options_.election_ticks / 2);
 }
 
-// A voter has written its term or its vote. The others need as long for theirs, once or twice, and the random part
-// has to exceed a write, or all would become candidates before they hear of each other.
+// A voter has written its vote. The others need as long for theirs, once or twice, and the random part has to exceed a
+// write, or all would become candidates before they hear of each other. A stall says nothing about the next write.
 void Impl::AllowForSlowDisks(uint32_t write_ticks) {
-  if (leader_ != ReplicaId{} || write_ticks < kSlowWriteTicks) return;
-  election_timeout_ = std::max(election_timeout_, election_elapsed_ + (2 * write_ticks) + Random(4 * write_ticks));
+  if (leader_ != ReplicaId{} || write_ticks < kSlowWriteTicks || Stalled()) return;
+  const uint32_t ticks = std::min(write_ticks, 2 * options_.election_ticks);
+  election_timeout_ = std::max(election_timeout_, election_elapsed_ + (2 * ticks) + Random(4 * ticks));
 }
 
 bool Impl::Alone() const {

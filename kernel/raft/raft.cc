@@ -158,8 +158,9 @@ bool Impl::AcceptTerm(const Message& message) {
 void Impl::OnStorageDone(uint64_t sequence) {
   CHRONIK_CHECK(sequence <= last_sequence_) << "storage completed " << sequence << ", asked for " << last_sequence_;
   if (sequence <= done_sequence_) return;
+  if (done_sequence_ < vote_sequence_ && vote_sequence_ <= sequence) AllowForSlowDisks(write_elapsed_);
   done_sequence_ = sequence;
-  AllowForSlowDisks(std::exchange(write_elapsed_, 0));
+  write_elapsed_ = 0;
   const bool all = CHRONIK_MUTANT(completion_covers_later_writes);
   while (!persists_.empty() && (persists_.front().sequence <= sequence || all)) {
     durable_ = std::max(durable_, persists_.front().attests);
