@@ -381,6 +381,23 @@ TEST_F(ArchiveTest, ATopicThatWasCompactedIsUploadedAgainBeforeItIsTiered) {
   EXPECT_EQ(FirstRecordAt(1), Offset(2));
 }
 
+TEST_F(ArchiveTest, ATiersChunksThatCompactionHasEmptiedDoNotCountAsOld) {
+  StartAll();
+  Create({{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "100"}, {"retention.exact", "true"}});
+  for (int i = 0; i < 100; ++i) Put("kept", ValueAt(i));
+  Put("large", std::string(8000, '.'));
+  AwaitArchived();
+  threads_.Advance(seconds(60));
+  ASSERT_FALSE(SetConfig("cleanup.policy", "delete"));
+  ASSERT_FALSE(SetConfig("local.retention.bytes", "1"));
+  ASSERT_FALSE(SetConfig("remote.storage.enable", "true"));
+  Write(60);
+  Until([&] { return ReplicaAt(1).first_offset() > Offset(100); });
+  ASSERT_LT(ManifestAt(1).chunks.front().max_timestamp, 0);
+  threads_.Advance(seconds(5));
+  EXPECT_FALSE(Fetch(1, ref_, Offset(0)).error);
+}
+
 TEST_F(ArchiveTest, ALeaseOfAnotherCopyStopsAllWritesUntilTheTakeOver) {
   StartAll();
   Create();

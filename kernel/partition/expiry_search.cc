@@ -42,6 +42,13 @@ DueChunks SumChunksBefore(std::span<const archive::Chunk> chunks, Offset start) 
   return due;
 }
 
+// Moves `start` back over the chunks before it that have nothing but gaps.
+Offset BeforeChunksOfGaps(std::span<const archive::Chunk> chunks, Offset start) {
+  auto chunk = std::ranges::lower_bound(chunks, start, {}, &archive::Chunk::base_offset);
+  while (chunk != chunks.begin() && (--chunk)->max_timestamp < 0) start = chunk->base_offset;
+  return start;
+}
+
 }  // namespace
 
 void ExpirySearch::OnApplied(const log::Entry& entry) {
@@ -256,8 +263,11 @@ void ExpirySearch::AwaitWholeStep(Offset start) {
 
 // Gaps stay until a record behind them expires, so compaction alone puts no consumer out of range.
 void ExpirySearch::SpareGaps(Offset start) {
-  const Offset certain = std::max({context_.log_start_offset(), replica_.first_offset(), by_size_});
+  const auto tier = archive_.RemoteChunks(context_.log_start_offset());
+  const Offset in_tier = BeforeChunksOfGaps(tier, std::min(start, replica_.first_offset()));
+  const Offset certain = std::max({context_.log_start_offset(), in_tier, by_size_});
   if (start <= certain || CHRONIK_MUTANT(retention_takes_gaps_for_old)) return Finish(start);
+  if (start <= replica_.first_offset()) return Finish(certain);
   replica_.FindEntry(log::ReadBy::kOffset, start.value - 1, [this, certain, start](const auto& last) {
     if (EndIfStale()) return;
     const bool is_gap = last.ok() && last->has_value() && !HasRecords(**last);
