@@ -215,16 +215,19 @@ bool Replica::DropUnstorable(RaftMessage& append) {
   return append.entries.empty();
 }
 
-// The committed entries that follow the message are taken to be as large as those in it.
+// A message is catch-up if it begins with a committed entry. The committed entries that follow it are taken to be as
+// large as those in it.
 bool Replica::AdmitCatchUp(const RaftMessage& append) {
   const auto& request = std::get<raft::AppendRequest>(append.message.body);
   if (append.entries.empty() || !options_.admit_catch_up) return true;
   const LogIndex last = append.entries.back().meta.index;
-  if (last >= request.commit || last <= raft_->last_index() || request.previous.index > raft_->last_index())
+  if (request.previous.index >= request.commit || last <= raft_->last_index() ||
+      request.previous.index > raft_->last_index())
     return true;
   uint64_t bytes = 0;
   for (const Entry& entry : append.entries) bytes += entry.body.size();
-  if (options_.admit_catch_up(bytes, bytes / (last - request.previous.index) * (request.commit - last))) return true;
+  const uint64_t lacking = std::max(request.commit, last) - last;
+  if (options_.admit_catch_up(bytes, bytes / (last - request.previous.index) * lacking)) return true;
   const LogIndex own = raft_->last_index();
   Send(append.message.from, DiskStatus{true, {own, raft_->TermAt(own).value_or(Term{})}, raft_->next_offset()});
   // The leader's own attempts are small, and cost no requests to the sink.

@@ -9,7 +9,11 @@ namespace chronik::stores {
 
 void CatchUpRoom::OnMeasured(model::DiskRoom room, uint32_t high_percent, Instant now) {
   const std::scoped_lock lock(mutex_);
-  if (now < writing_until_) room.used_bytes = std::max(room.used_bytes, room_.used_bytes);
+  if (now < writing_until_) {
+    room.used_bytes = std::max(room.used_bytes, room_.used_bytes);
+  } else {
+    taken_above_limit_ = 0;
+  }
   room_ = room;
   limit_percent_ = (high_percent + 100) / 2;
   std::erase_if(paused_, [now](const auto& one) { return now - one.second >= kPauseLifetime; });
@@ -20,11 +24,13 @@ bool CatchUpRoom::Admit(GroupId group, uint64_t bytes, uint64_t rest_bytes, Inst
   const std::scoped_lock lock(mutex_);
   const bool above_limit =
       limit_percent_ < 100 && room_.IsAbove(limit_percent_, bytes) && !CHRONIK_MUTANT(catch_up_never_pauses);
-  if (above_limit && room_.free_bytes() > 0 && bytes + rest_bytes > room_.free_bytes() / 2) {
+  const uint64_t half = (room_.free_bytes() + taken_above_limit_) / 2;
+  if (above_limit && room_.free_bytes() > 0 && taken_above_limit_ + bytes + rest_bytes > half) {
     paused_[group] = now;
     return false;
   }
   paused_.erase(group);
+  if (above_limit) taken_above_limit_ += bytes;
   room_.used_bytes += bytes;
   writing_until_ = now + kWriteTime;
   return true;

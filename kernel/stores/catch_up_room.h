@@ -2,8 +2,8 @@
 // Pauses the followers of one store whose catch-up would fill its disk.
 //
 // Reservations (controller::ReplicaIntake) do not suffice: producers may take the room, and a replica that has only
-// been away reserves none. Below the limit for needed copies every catch-up runs. Above it, one runs only if it leaves
-// half of the free space to producers.
+// been away reserves none. Below the limit for needed copies every catch-up runs. Above it, those that run at the same
+// time leave half of the free space to producers.
 //
 // Any thread.
 #pragma once
@@ -40,6 +40,7 @@ class CatchUpRoom {
   mutable std::mutex mutex_;
   model::DiskRoom room_;  // with the bytes that were admitted since the measurement
   Instant writing_until_;
+  uint64_t taken_above_limit_ = 0;  // by the catch-ups that are running
   uint32_t limit_percent_ = 100;
   std::map<GroupId, Instant> paused_;  // the latest refusal
 };

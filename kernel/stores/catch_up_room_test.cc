@@ -24,6 +24,15 @@ TEST(CatchUpRoomTest, ACopyPassesTheLimitOnlyIfItLeavesHalfOfTheRest) {
   EXPECT_EQ(CopyInto({}, 5000), 5000U);
 }
 
+TEST(CatchUpRoomTest, CopiesThatRunTogetherShareThatHalf) {
+  CatchUpRoom room;
+  room.OnMeasured({1000, 900}, 80, {});
+  EXPECT_TRUE(room.Admit(GroupId(2), 40, 0, {}));
+  EXPECT_FALSE(room.Admit(GroupId(3), 20, 0, {}));
+  room.OnMeasured({1000, 940}, 80, Instant{} + CatchUpRoom::kWriteTime);
+  EXPECT_TRUE(room.Admit(GroupId(3), 20, 0, {}));
+}
+
 TEST(CatchUpRoomTest, AMeasurementDoesNotForgetWhatIsStillBeingWritten) {
   CatchUpRoom room;
   room.OnMeasured({1000, 500}, 80, {});
