@@ -92,9 +92,16 @@ void Connection::Uncharge(size_t bytes) {
   state_.bytes.fetch_sub(bytes, std::memory_order_relaxed);
 }
 
+bool Connection::IsMemoryPlentiful() const { return state_.bytes.load() < state_.limits.total_bytes_max / 4; }
+
+bool Connection::HasFreeSlot() const {
+  if (!session_->identified()) return slots_.empty();
+  return slots_.size() < state_.limits.requests_in_flight_max ||
+         (slots_.size() < state_.limits.pipelined_requests_max && IsMemoryPlentiful());
+}
+
 bool Connection::MayRead() const {
-  return !closed_ && !draining_ && !next_waits_ && !gives_way_ && !throttled_ &&
-         slots_.size() < (session_->identified() ? state_.limits.requests_in_flight_max : 1) &&
+  return !closed_ && !draining_ && !next_waits_ && !gives_way_ && !throttled_ && HasFreeSlot() &&
          (charged_ < state_.limits.connection_bytes_max || slots_.empty());
 }
 
@@ -184,7 +191,7 @@ void Connection::Read() {
   if (!MayRead()) return Pause();
   const size_t present = end_ - begin_;
   size_t wanted = kReadAheadBytes;
-  const size_t trusted = state_.bytes.load() < state_.limits.total_bytes_max / 4 ? next_.trusted_bytes : 0;
+  const size_t trusted = IsMemoryPlentiful() ? next_.trusted_bytes : 0;
   if (present >= kLengthBytes) wanted = std::min(FrameBytes(), std::max({kFirstReadBytes, kGrowth * present, trusted}));
   const bool full = block_.size() - begin_ < wanted || block_.size() == end_;
   const size_t target = full ? std::max(wanted, kReadAheadBytes) : block_.size();
@@ -357,8 +364,9 @@ void Connection::Dispatch(Bytes frame, bool large, std::optional<int> pipeline) 
   half_then_ = 0;
   next_.trusted_bytes = std::min(2 * frame.size(), kTrustedBytesMax);  // growing the block would copy it
   stalled_checks_ = 0;
-  slots_.push_back({id, large, false, {}, frame.size(), std::nullopt, pipeline});
-  Charge(frame.size());
+  const size_t charged = frame.size() + (slots_.size() < state_.limits.requests_in_flight_max ? 0 : kRequestStateBytes);
+  slots_.push_back({id, large, false, {}, charged, std::nullopt, pipeline});
+  Charge(charged);
   const size_t weight = std::exchange(next_.weight, 0);
   Responder responder([self = shared_from_this(), id, weight](Responder::Kind kind, ByteChain response,
                                                               const std::string& why,

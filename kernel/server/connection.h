@@ -83,6 +83,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void WriteEvictable();
   void Send(std::span<boost::asio::const_buffer> parts);
   void OnWritten(const boost::system::error_code& error);
+  bool IsMemoryPlentiful() const;
+  bool HasFreeSlot() const;
   bool MayRead() const;
   void Charge(size_t bytes);
   void Uncharge(size_t bytes);

@@ -104,7 +104,7 @@ TEST_F(ConnectionTest, AKeptRequestOfAnySizeCostsLittleMoreThanItsBytes) {
 
 TEST_F(ConnectionTest, NoMoreRequestsAreInFlightThanTheLimit) {
   Limits limits;
-  limits.requests_in_flight_max = 2;
+  limits.requests_in_flight_max = limits.pipelined_requests_max = 2;
   Start(limits);
   const Client client(port_);
   std::string all;
@@ -116,6 +116,25 @@ TEST_F(ConnectionTest, NoMoreRequestsAreInFlightThanTheLimit) {
     EXPECT_EQ(client.Read(), "request-" + std::to_string(i));
   }
   EXPECT_EQ(requests_.in_flight_max, 2u);
+}
+
+TEST_F(ConnectionTest, FurtherRequestsAreTakenWhileMemoryIsPlentiful) {
+  constexpr size_t kFurther = 5;
+  Limits limits;
+  limits.requests_in_flight_max = 2;
+  limits.total_bytes_max = 4 * kFurther * kRequestStateBytes;
+  Start(limits);
+  const Client client(port_);
+  std::string all;
+  for (int i = 0; i < 20; ++i) all += Framed("request-" + std::to_string(i));
+  ASSERT_TRUE(client.Send(all));
+  ASSERT_TRUE(requests_.Came(2 + kFurther));
+  for (size_t i = 0; i < 20; ++i) {
+    ASSERT_TRUE(requests_.Came(i + 1));
+    Answer(i, requests_.payload(i));
+    EXPECT_EQ(client.Read(), "request-" + std::to_string(i));
+  }
+  EXPECT_EQ(requests_.in_flight_max, 2 + kFurther);
 }
 
 TEST_F(ConnectionTest, TheBytesInFlightAreLimitedToo) {

@@ -15,6 +15,8 @@ struct Limits {
   size_t total_weight_max = 384u << 20;    // WeightPool
   // A connection reads no further request while it has this many, or these bytes of them and of unsent responses.
   size_t requests_in_flight_max = 64;
+  // The same while memory is plentiful. Producers that do not wait for answers get this many requests into one sync.
+  size_t pipelined_requests_max = 2048;
   size_t connection_bytes_max = 8u << 20;
   // All connections of the process together. Beyond it they read no further, except for one connection at a time, and
   // for small requests (kReadAheadBytes) of connections that have nothing in flight.
@@ -39,6 +41,8 @@ inline constexpr size_t kReadAheadBytes = 16u << 10;
 inline constexpr size_t kProgressBytes = 4u << 10;
 // A request's memory grows with what has arrived: a length field alone costs this much.
 inline constexpr size_t kFirstReadBytes = 64u << 10;
+// What a request in flight takes besides its own bytes, about. Charged for those beyond requests_in_flight_max.
+inline constexpr size_t kRequestStateBytes = 2u << 10;
 // So many times what has arrived: what arrived is copied each time.
 inline constexpr size_t kGrowth = 8;
 
