@@ -88,7 +88,6 @@ Buffer MapLocked(int fd, uint64_t position, size_t size) {
   mapping->address = ::mmap(nullptr, mapping->size, PROT_READ, MAP_SHARED, fd, static_cast<off_t>(mapping->position));
   if (mapping->address == MAP_FAILED) return {};
   ::madvise(mapping->address, mapping->size, MADV_SEQUENTIAL);  // reads ahead instead of around
-  ::madvise(mapping->address, mapping->size, MADV_HUGEPAGE);    // into large folios, which cost less per byte
   if (::mlock(mapping->address, mapping->size) != 0) return {};
   mapping->fd = KeepDescriptor(fd);
   const uint8_t* const data = static_cast<const uint8_t*>(mapping->address) + skipped;
