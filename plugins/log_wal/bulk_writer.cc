@@ -3,7 +3,10 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstring>
+#include <functional>
 #include <map>
+#include <ranges>
 #include <utility>
 
 #include "plugins/log_wal/mutation.h"
@@ -55,13 +58,37 @@ bool BulkWriter::ExtendsLog(const Run& run) {
 }
 
 // All groups are written before any is synced, so that a filesystem with a journal commits once for all of them.
-void BulkWriter::Write() {
+void BulkWriter::Write(bool allows_early) {
   for (Run& run : runs_) {
     if (const int error = Lock(run) ? WriteRun(run) : EAGAIN) GiveUp(run, error);
   }
+  auto written = runs_ | std::views::filter([](const Run& run) { return run.appender.has_value(); });
+  // A start checks the payloads where the frame names them, so the same frame must not drop or replace them.
+  const bool early =
+      allows_early && std::ranges::all_of(written, [](const Run& run) { return !run.ended && NeedsOnlyLogSync(run); });
+  for (Run& run : written) {
+    StartSyncs(run);
+    if (early) MarkEarly(run);
+  }
+  if (!early) AwaitSyncs();
+}
+
+void BulkWriter::AwaitSyncs() {
   for (Run& run : runs_) {
     if (!run.appender) continue;
-    if (const int error = SyncRun(run)) GiveUp(run, error);
+    int error = 0;
+    for (const SyncThreads::Ticket& sync : std::exchange(run.syncs, {})) {
+      const int failed = store_.sync_threads().Await(sync);
+      if (error == 0 || (failed != 0 && !IsShortage(failed))) error = failed;  // a final error outranks a shortage
+    }
+    if (error != 0) {
+      // The frame may be written already, so the journal cannot take the entries instead.
+      if (run.operations.front()->location.early)
+        store_.SetFatal("syncing " + run.segment->path + ": " + std::strerror(error));
+      GiveUp(run, error);
+      continue;
+    }
+    run.group->directory_synced = true;
     run.appender.reset();
     run.flush_lock = {};
   }
@@ -108,24 +135,43 @@ int BulkWriter::WriteRun(Run& run) {
   SegmentAppender& appender = run.appender.emplace(*run.segment);
   if (const int error = appender.Open(store_.fs(), store_.unsynced_files_, BypassesCache(run))) return error;
   for (Lane::Operation* operation : run.operations) {
-    operation->position = appender.log_bytes();
+    operation->location = {run.segment->first_index, run.segment->generation, appender.log_bytes()};
     operation->segment = appender.Add(operation->record.entries);
   }
   return appender.Write();
 }
 
+// The segment's name, all entries before the run, and all rows that the journal lacks are durable.
+bool BulkWriter::NeedsOnlyLogSync(const Run& run) {
+  if (!run.segment->only_rows_unsynced || !run.group->directory_synced) return false;
+  const std::scoped_lock lock(run.group->mutex);
+  return std::ranges::none_of(run.group->segments,
+                              [&](const SegmentPtr& other) { return other->unsynced && other != run.segment; });
+}
+
 // A reference states that the whole log up to it is in segments, durably.
-int BulkWriter::SyncRun(Run& run) {
-  if (const int error = store_.SyncSegments(run.group, run.segment.get())) return error;
+void BulkWriter::StartSyncs(Run& run) {
+  const auto start = [&](std::function<int()> sync) {
+    run.syncs.push_back(store_.sync_threads().Start(std::move(sync)));
+  };
   if (run.appender && !CHRONIK_MUTANT(reference_before_segment_sync)) {
-    if (const int error = run.appender->Sync()) return error;
+    start([&appender = *run.appender] { return appender.SyncLog(); });
+    if (run.appender->SyncsRows()) start([&appender = *run.appender] { return appender.SyncRows(); });
   }
+  if (NeedsOnlyLogSync(run)) return;
+  start([this, &run] { return store_.SyncSegments(run.group, run.segment.get()); });
   // A killed process may have renamed or removed segments without syncing the directory.
-  if ((run.segment->fresh || !run.group->directory_synced) && !CHRONIK_MUTANT(referenced_segment_name_not_synced)) {
-    if (const int error = store_.SyncDirectories(*run.group)) return error;
-    run.group->directory_synced = true;
+  if ((run.segment->fresh || !run.group->directory_synced) && !CHRONIK_MUTANT(referenced_segment_name_not_synced))
+    start([this, &run] { return store_.SyncDirectories(*run.group); });
+}
+
+void BulkWriter::MarkEarly(Run& run) {
+  const std::scoped_lock lock(run.group->mutex);
+  for (Lane::Operation* operation : run.operations) {
+    operation->location.early = true;
+    operation->location.birth = run.group->state.birth;
+    operation->location.incarnation = run.group->state.incarnation;
   }
-  return 0;
 }
 
 // Bytes behind the last row of a segment do not count, and are overwritten later.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the large appends of one round to their segments and syncs them, so that the round's frame only refers to
-// them. The frame is written afterwards: a reference that survives a crash always finds its payloads.
+// Writes the large appends of one round to their segments, so that the round's frame only refers to them. All their
+// syncs run at once. If every append continues a sequence of references, they also overlap with the frame's sync, and a
+// start checks the payloads (early_references.h). Otherwise they end before the frame is written.
 //
 // A group that cannot be written this way now, for example on a full disk, goes through the journal.
 #pragma once
@@ -12,6 +13,7 @@
 
 #include "plugins/log_wal/lane.h"
 #include "plugins/log_wal/segment_appender.h"
+#include "plugins/log_wal/sync_threads.h"
 
 namespace chronik_log_wal {
 
@@ -24,8 +26,10 @@ class BulkWriter {
   BulkWriter(Store& store, std::vector<Lane::Operation>& round);
 
   bool empty() const { return runs_.empty(); }
-  // Sets `segment` and `position` of the operations whose payloads are durable. A failed write or sync is fatal.
-  void Write();
+  // Sets `segment` and `location` of the operations that go by reference. A failed write or sync is fatal.
+  void Write(bool allows_early);
+  // Afterwards the payloads are durable, or the store has failed. Call it before anything that waits for the flusher.
+  void AwaitSyncs();
   // After the round was applied, or has failed.
   void Finish();
 
@@ -37,9 +41,10 @@ class BulkWriter {
     uint64_t bytes = 0;
     bool ended = false;                   // by an operation that does more than add entries
     std::unique_lock<Mutex> append_lock;  // until Finish
-    std::unique_lock<Mutex> flush_lock;   // until the end of Write, as the frame may have to wait for the flusher
+    std::unique_lock<Mutex> flush_lock;   // until its syncs have ended
     SegmentPtr segment;                   // as it was before
     std::optional<SegmentAppender> appender;
+    std::vector<SyncThreads::Ticket> syncs;
   };
 
   static void Offer(Run& run, Lane::Operation& operation);
@@ -47,7 +52,9 @@ class BulkWriter {
   bool Lock(Run& run);
   bool BypassesCache(const Run& run) const;
   int WriteRun(Run& run);
-  int SyncRun(Run& run);
+  static bool NeedsOnlyLogSync(const Run& run);
+  void StartSyncs(Run& run);
+  static void MarkEarly(Run& run);
   void GiveUp(Run& run, int error);
 
   Store& store_;

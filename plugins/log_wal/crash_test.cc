@@ -2,7 +2,7 @@
 // Goal: no crash loses or invents anything. Method: a random workload over several groups and lanes on a disk whose
 // power goes at the n-th write, sync or rename; after the reboot every group must equal the state after some prefix of
 // its operations that includes all completed ones, and the store must go on from there, through further crashes.
-// The tests run with all appends in the journal, and with the larger ones by reference.
+// The tests run with all appends in the journal, with the larger ones by reference, and with early references.
 // CHRONIK_CRASH_SCALE multiplies the cuts, CHRONIK_CRASH_SEED is added to every seed, and
 // CHRONIK_CRASH_KEEP=<directory> gets the files as a failed start found them.
 #include <gtest/gtest.h>
@@ -216,18 +216,31 @@ uint64_t FromEnvironment(const char* name, uint64_t fallback) {
 uint64_t Scale() { return FromEnvironment("CHRONIK_CRASH_SCALE", 1); }
 uint32_t Seed(uint64_t n) { return static_cast<uint32_t>(FromEnvironment("CHRONIK_CRASH_SEED", 0) + n); }
 
+enum class Appends : uint8_t { kInTheJournal, kByReference, kByEarlyReference };
+
+Options OptionsOf(Appends appends) {
+  if (appends == Appends::kInTheJournal) return SmallOptions();
+  return appends == Appends::kByReference ? BulkOptions() : EarlyOptions();
+}
+
+std::string NameOf(const testing::TestParamInfo<Appends>& appends) {
+  if (appends.param == Appends::kInTheJournal) return "InTheJournal";
+  return appends.param == Appends::kByReference ? "ByReference" : "ByEarlyReference";
+}
+
 // From files that hold two frames, so that the journal is rotated, freed and recycled all the time, to those that
 // hold a dozen. With references also files that hold a whole life, as rows then stay unsynced.
-Options OptionsOf(uint32_t seed, bool by_reference) {
-  Options options = by_reference ? BulkOptions() : SmallOptions();
-  options.journal_file_bytes = (16 << 10) << seed % (by_reference ? 6 : 3);
+Options OptionsOf(uint32_t seed, Appends appends) {
+  Options options = OptionsOf(appends);
+  options.journal_file_bytes = (16 << 10) << seed % (appends == Appends::kInTheJournal ? 3 : 6);
   return options;
 }
 
-class CrashTest : public testing::TestWithParam<bool> {};
+class CrashTest : public testing::TestWithParam<Appends> {};
 
-INSTANTIATE_TEST_SUITE_P(Appends, CrashTest, testing::Bool(),
-                         [](const auto& bulk) { return bulk.param ? "ByReference" : "InTheJournal"; });
+INSTANTIATE_TEST_SUITE_P(Appends, CrashTest,
+                         testing::Values(Appends::kInTheJournal, Appends::kByReference, Appends::kByEarlyReference),
+                         NameOf);
 
 TEST_P(CrashTest, EveryOperationOfTheDiskMayBeItsLast) {
   // One workload, cut at operation 1, 2, 3, ... of its second life.
@@ -235,7 +248,7 @@ TEST_P(CrashTest, EveryOperationOfTheDiskMayBeItsLast) {
   for (uint64_t cut = 1; cut <= 400 * Scale(); ++cut) {
     SCOPED_TRACE("cut at operation " + std::to_string(cut));
     auto disk = std::make_shared<FaultyDisk>(Seed(cut));
-    Workload workload(disk, Seed(7), GetParam() ? BulkOptions() : SmallOptions());
+    Workload workload(disk, Seed(7), OptionsOf(GetParam()));
     ASSERT_NO_FATAL_FAILURE(workload.Round(kSteps));
     workload.Orderly();
     disk->CrashAfter(cut);
@@ -264,7 +277,7 @@ TEST(IntervalCrashTest, WithIntervalSyncAPrefixOfEachGroupSurvives) {
   for (uint32_t seed = Seed(1); seed <= Seed(30 * Scale()); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937 random(seed);
-    Options options = OptionsOf(seed, false);
+    Options options = OptionsOf(seed, Appends::kInTheJournal);
     options.sync_always = false;
     options.sync_interval_ns = 300'000;
     auto disk = std::make_shared<FaultyDisk>(seed);
@@ -280,7 +293,7 @@ TEST(IntervalCrashTest, WithIntervalSyncAPrefixOfEachGroupSurvives) {
 // The process restarts after the failure, the machine does not: what the sync did not write is still to be read.
 TEST_P(CrashTest, AFailedSyncARestartAndAPowerCutLeaveTheLogIntact) {
   for (const bool always : {true, false}) {
-    if (GetParam() && !always) continue;  // there are no references then
+    if (GetParam() != Appends::kInTheJournal && !always) continue;  // there are no references then
     for (uint32_t seed = Seed(1); seed <= Seed(40 * Scale()); ++seed) {
       SCOPED_TRACE((always ? "always, seed " : "interval, seed ") + std::to_string(seed));
       std::mt19937 random(seed);

@@ -9,6 +9,9 @@
 namespace chronik_log_wal {
 namespace {
 
+// More than one bit away from every known version, or a start would correct it.
+constexpr char kNewerVersion = 0x30;
+
 class DamageTest : public StoreTest {
  protected:
   // More than a checksum can correct. A second call undoes it.
@@ -345,7 +348,7 @@ TEST_F(DamageTest, ADamagedMarkCountsAsAMissingOne) {
     rig_.reset();
     disk_ = sound->Copy();
   }
-  disk_->Put(mark, std::string(1, static_cast<char>(kFormatVersion + 1)) + whole.substr(1));
+  disk_->Put(mark, std::string(1, kNewerVersion) + whole.substr(1));
   EXPECT_EQ(RefusedStart(), CHR_E_UNSUPPORTED);
   ASSERT_EQ(disk_->Mount()->Remove(mark), 0);
   Boot();  // as an older build left it
@@ -356,7 +359,7 @@ TEST_F(DamageTest, ADamagedMarkCountsAsAMissingOne) {
 TEST_F(DamageTest, ANewerFormatIsRefused) {
   rig_.reset();
   std::string content = disk_->Content(Journal().back());
-  content[4] = static_cast<char>(kFormatVersion + 1);
+  content[4] = kNewerVersion;
   disk_->Put(Journal().back(), content);
   EXPECT_EQ(RefusedStart(), CHR_E_UNSUPPORTED);
 }

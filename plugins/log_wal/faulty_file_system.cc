@@ -56,7 +56,8 @@ class FaultyFile final : public File {
     return 0;
   }
   int SyncData() override {
-    const std::scoped_lock lock(disk_->mutex_);
+    std::unique_lock lock(disk_->mutex_);
+    disk_->PassGate(lock, FaultyDisk::Held::kSync, path_);
     bool torn = false;
     if (const int error = disk_->Begin(epoch_, &torn)) return error;
     if (disk_->SyncFails(path_)) {
@@ -495,6 +496,7 @@ void FaultyDisk::AwaitFailedSyncs(uint64_t count) {
 
 void FaultyDisk::HoldNextWrite(const std::string& path_part) { Hold(Held::kWrite, path_part); }
 
+void FaultyDisk::HoldNextSync(const std::string& path_part) { Hold(Held::kSync, path_part); }
 void FaultyDisk::HoldNextOpen(const std::string& path_part) { Hold(Held::kOpen, path_part); }
 
 void FaultyDisk::HoldNextRemove(const std::string& path_part) { Hold(Held::kRemove, path_part); }
@@ -514,6 +516,14 @@ void FaultyDisk::AwaitHeld() {
 void FaultyDisk::Release() {
   const std::scoped_lock lock(mutex_);
   gate_ = Gate::kOpen;
+  ++releases_;
+  gate_changed_.notify_all();
+}
+
+void FaultyDisk::ReleaseAndHoldNextSync(const std::string& path_part) {
+  HoldNextSync(path_part);
+  const std::scoped_lock lock(mutex_);
+  ++releases_;
   gate_changed_.notify_all();
 }
 
@@ -521,7 +531,7 @@ void FaultyDisk::PassGate(std::unique_lock<std::mutex>& lock, Held what, const s
   if (gate_ != Gate::kClosed || gate_is_for_ != what || path.find(gate_for_) == std::string::npos) return;
   gate_ = Gate::kReached;
   gate_changed_.notify_all();
-  gate_changed_.wait(lock, [&] { return gate_ == Gate::kOpen; });
+  gate_changed_.wait(lock, [this, before = releases_] { return releases_ > before; });
 }
 
 void FaultyDisk::LimitBytes(uint64_t bytes) {

@@ -60,13 +60,15 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   void LimitBytes(uint64_t bytes);        // of all files together; 0: no limit
   // The disk is full for such files as soon as one is to grow beyond `bytes`. An empty name: for none.
   void LimitFiles(const std::string& path_part, uint64_t bytes);
-  // The next write to a file that was opened under such a name, or the next to open or remove one (or a directory),
-  // waits until it is released.
+  // The next write or sync of a file that was opened under such a name, or the next to open or remove one (or a
+  // directory), waits until it is released.
   void HoldNextWrite(const std::string& path_part);
+  void HoldNextSync(const std::string& path_part);
   void HoldNextOpen(const std::string& path_part);
   void HoldNextRemove(const std::string& path_part);
   void AwaitHeld();
   void Release();
+  void ReleaseAndHoldNextSync(const std::string& path_part);  // before the released operation goes on
   void FlipBit(const std::string& path, uint64_t position);
   std::string FlipRandomBit();  // in some file, the larger the likelier; its path, or nothing if all are empty
   void Put(const std::string& path, const std::string& content);
@@ -104,7 +106,7 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
 
   // With `mutex_` held. EIO: the machine is dead. `*torn`: this very operation is the one that is cut.
   int Begin(uint64_t epoch, bool* torn);
-  enum class Held : uint8_t { kWrite, kOpen, kRemove };
+  enum class Held : uint8_t { kWrite, kSync, kOpen, kRemove };
   void Hold(Held what, const std::string& path_part);
   void PassGate(std::unique_lock<std::mutex>& lock, Held what, const std::string& path);
   int Write(Inode& inode, uint64_t position, std::string bytes, uint64_t size_max);
@@ -141,6 +143,7 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   std::condition_variable sync_failed_;
   enum class Gate : uint8_t { kOpen, kClosed, kReached };
   Gate gate_ = Gate::kOpen;
+  uint64_t releases_ = 0;
   Held gate_is_for_ = Held::kWrite;
   std::string gate_for_;
   std::condition_variable gate_changed_;

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/log_wal/flipped_bit.h"
 
+#include <algorithm>
 #include <bit>
 #include <cstring>
 
-#include "plugins/log_wal/bytes.h"
+#include "plugins/log_wal/format.h"
 
 namespace chronik_log_wal {
 
@@ -32,6 +33,20 @@ bool CorrectFlippedBit(std::span<uint8_t> bytes) {
   const std::optional<Bit> bit = FindFlippedBit(covered, found, stored);
   if (bit) bytes[bit->byte] ^= bit->mask;
   return bit.has_value();
+}
+
+// A write that stops at or in a sector leaves old bytes from there to the sector's edge. These differ from the new ones
+// by a single bit only if they are very few, or if they are zeros where nearly all were to be zeros.
+bool TearExplains(std::span<const uint8_t> bytes, uint64_t position, size_t byte) {
+  constexpr size_t kFewBytes = 2;
+  const size_t in_sector = (position + byte) % kSectorBytes;
+  const size_t begin = byte - std::min(byte, in_sector);
+  const size_t end = std::min(bytes.size(), byte + kSectorBytes - in_sector);
+  const auto explains = [&](size_t from, size_t to) {
+    return to - from <= kFewBytes ||
+           std::ranges::all_of(bytes.subspan(from, to - from), [](uint8_t b) { return b == 0; });
+  };
+  return explains(begin, byte + 1) || explains(byte, end);
 }
 
 }  // namespace chronik_log_wal

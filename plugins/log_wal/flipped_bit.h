@@ -21,4 +21,7 @@ std::optional<Bit> FindFlippedBit(size_t size, uint32_t found, uint32_t expected
 // `bytes` end with the checksum of the rest. Returns whether it failed by one bit, which is now right again.
 bool CorrectFlippedBit(std::span<uint8_t> bytes);
 
+// Whether an unfinished write can have left one wrong bit at `byte` of `bytes`, which lie at `position` in their file.
+bool TearExplains(std::span<const uint8_t> bytes, uint64_t position, size_t byte);
+
 }  // namespace chronik_log_wal

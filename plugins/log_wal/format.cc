@@ -15,6 +15,7 @@ constexpr uint32_t kFileMagic = 0x4a524843;   // "CHRJ"
 constexpr uint32_t kFrameMagic = 0x46524843;  // "CHRF"
 constexpr uint32_t kHasHardState = 1;
 constexpr uint32_t kCreates = 2;
+constexpr uint32_t kEarly = 4;
 
 void PutHardState(ByteWriter& out, const chr_hard_state& hs) {
   out.Put(hs.term);
@@ -229,12 +230,16 @@ void FrameBuilder::Add(const Record& record) {
 void FrameBuilder::AddReference(const Record& append, const PayloadLocation& location) {
   const size_t before = meta_.out().size();
   meta_.Put(static_cast<uint32_t>(RecordType::kReference));
-  meta_.Put(append.hard_state ? kHasHardState : 0);
+  meta_.Put((append.hard_state ? kHasHardState : 0) | (location.early ? kEarly : 0));
   meta_.Put(append.group);
   if (append.hard_state) PutHardState(meta_, *append.hard_state);
   meta_.Put(location.segment);
   meta_.Put(location.generation);
   meta_.Put(location.position);
+  if (location.early) {
+    meta_.Put(location.birth);
+    meta_.Put(location.incarnation);
+  }
   meta_.Put(static_cast<uint32_t>(append.entries.size()));
   for (const Entry& entry : append.entries) PutEntryMeta(meta_, entry.meta);
   body_bytes_ += meta_.out().size() - before;
@@ -293,11 +298,7 @@ class RecordDecoder {
     }
     if (record->type == RecordType::kDestroy) record->birth = in_.Get<uint64_t>();
     if (record->type == RecordType::kLeave) record->residence = in_.Get<uint64_t>();
-    if (record->type == RecordType::kReference) {
-      record->location.segment = in_.Get<uint64_t>();
-      record->location.generation = in_.Get<uint32_t>();
-      record->location.position = in_.Get<uint64_t>();
-    }
+    if (record->type == RecordType::kReference) record->location = Location((flags & kEarly) != 0);
     const bool has_entries = record->type == RecordType::kAppend || record->type == RecordType::kReference;
     if (has_entries && !Entries(record)) return false;
     if (record->type == RecordType::kCheckpoint) {
@@ -314,6 +315,18 @@ class RecordDecoder {
   uint32_t ShapeWord() {
     if (layout_ != nullptr) layout_->shape_words.push_back(position());
     return in_.Get<uint32_t>();
+  }
+  PayloadLocation Location(bool early) {
+    PayloadLocation location;
+    location.segment = in_.Get<uint64_t>();
+    location.generation = in_.Get<uint32_t>();
+    location.position = in_.Get<uint64_t>();
+    location.early = early;
+    if (early) {
+      location.birth = in_.Get<uint64_t>();
+      location.incarnation = in_.Get<uint64_t>();
+    }
+    return location;
   }
   bool Entries(Record* record) {
     const uint32_t count = ShapeWord();

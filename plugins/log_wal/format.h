@@ -14,13 +14,15 @@
 
 namespace chronik_log_wal {
 
-inline constexpr uint32_t kFormatVersion = 4;  // the newest that this build reads
+inline constexpr uint32_t kFormatVersion = 5;  // the newest that this build reads
 // The format of release 0.1.0. Checkpoints and the mark always have it; journal files until the cluster version rises.
 inline constexpr uint32_t kBaseFormatVersion = 2;
 inline constexpr uint32_t kReferenceFormatVersion = 3;   // adds RecordType::kReference
 inline constexpr uint32_t kReferenceClusterVersion = 2;  // allows that format
 inline constexpr uint32_t kGapFormatVersion = 4;         // adds gaps, merged segments and timestamp bounds in rows
 inline constexpr uint32_t kGapClusterVersion = 4;
+inline constexpr uint32_t kEarlyFormatVersion = 5;  // adds PayloadLocation::early
+inline constexpr uint32_t kEarlyClusterVersion = 5;
 inline constexpr uint64_t kFrameAlign = 4096;
 inline constexpr uint64_t kSectorBytes = 512;
 inline constexpr uint64_t kFileHeaderBytes = 4096;
@@ -65,7 +67,7 @@ enum class RecordType : uint32_t {
   kDestroy = 5,
   kState = 6,      // all that older files said of a group, when they may be dropped
   kLeave = 7,      // the group goes on in another lane's journal
-  kReference = 8,  // an append whose payloads are in a segment, and were synced before the frame was written
+  kReference = 8,  // an append whose payloads are in a segment
 };
 
 struct EntryMeta {
@@ -123,6 +125,10 @@ struct PayloadLocation {
   uint64_t segment = 0;  // its first index
   uint32_t generation = 0;
   uint64_t position = 0;  // of the first payload in `.log`
+  // The frame was written before the payloads were synced. A start then needs their path before it replays anything.
+  bool early = false;
+  uint64_t birth = 0;  // only if `early`, like the next
+  uint64_t incarnation = 0;
 };
 
 struct Record {

@@ -51,12 +51,16 @@ Failure FoundJournal::Open(FileSystem& fs, const std::string& directory, const s
   return {};
 }
 
-Failure FoundJournal::ReadFrames(uint64_t durable, const Visitor& visit) {
+Failure FoundJournal::ReadFrames(uint64_t durable, const LastFrameCheck& check, const Visitor& visit) {
   for (end = kFileHeaderBytes; end < file.size; end = frames.back().end()) {
     std::optional<Frame> frame;
     std::vector<Record> records;
     if (Failure f = ReadFrame(durable, &frame, &records); !f.ok()) return f;
     if (!frame) break;
+    if (frame->header.sequence > durable) {
+      if (Failure f = CheckIfLast(*frame, records, check); !f.ok()) return f;
+      if (ends_before_frame) break;
+    }
     if (Failure f = visit(*frame, records); !f.ok()) return f;
     frames.push_back(*frame);
   }
@@ -113,6 +117,20 @@ Failure FoundJournal::SalvageFrame(uint64_t durable, Buffer& body, std::optional
     warnings.push_back(Place(end) + ": a commit has damaged entries or checkpoints, which fail when they are read");
   *frame = damaged;
   *records = std::move(salvage->records);
+  return {};
+}
+
+// A lane writes the next frame only after this one has completed, so its header is proof enough.
+Failure FoundJournal::CheckIfLast(const Frame& frame, const std::vector<Record>& records, const LastFrameCheck& check) {
+  if (std::ranges::none_of(records, [](const Record& record) { return record.location.early; })) return {};
+  std::array<uint8_t, kFrameHeaderBytes> head{};
+  if (frame.end() + head.size() <= file.size) {
+    if (const int error = reader_->ReadAt(frame.end(), head.data(), head.size())) return Io(file.path, error);
+    const auto next = DecodeFrameHeader(head.data(), file.header.file_id);
+    if (next && next->sequence == frame.header.sequence + 1) return {};
+  }
+  if (Failure f = check(records, &ends_before_frame); !f.ok()) return f;
+  if (ends_before_frame) warnings.push_back(Place(end) + ": dropping the last commit, which is incomplete or damaged");
   return {};
 }
 

@@ -59,20 +59,6 @@ bool CorrectMeta(const FrameHeader& header, Buffer& body, const BodyLayout& layo
   return false;
 }
 
-// A write that stops at or in a sector leaves old bytes from there to the sector's edge. These differ from the new ones
-// by a single bit only if they are very few, or if they are zeros where nearly all were to be zeros.
-bool TearExplains(const Buffer& body, size_t byte) {
-  constexpr size_t kFewBytes = 2;
-  const size_t in_sector = (kFrameHeaderBytes + byte) % kSectorBytes;
-  const size_t begin = byte - std::min(byte, in_sector);
-  const size_t end = std::min(body.size(), byte + kSectorBytes - in_sector);
-  const auto explains = [&](size_t from, size_t to) {
-    return to - from <= kFewBytes ||
-           std::all_of(body.data() + from, body.data() + to, [](uint8_t b) { return b == 0; });
-  };
-  return explains(begin, byte + 1) || explains(byte, end);
-}
-
 // Returns whether the payload stays damaged.
 bool SalvagePayload(Buffer& body, const BodyLayout::Payload& payload, Salvage* salvage) {
   const uint32_t found = ChecksumOf(body, payload);
@@ -84,7 +70,8 @@ bool SalvagePayload(Buffer& body, const BodyLayout::Payload& payload, Salvage* s
     return false;
   }
   ++salvage->damaged_payloads;
-  salvage->may_be_torn |= !bit || TearExplains(body, payload.position + bit->byte);
+  salvage->may_be_torn |=
+      !bit || TearExplains({body.data(), body.size()}, kFrameHeaderBytes, payload.position + bit->byte);
   return true;
 }
 

@@ -27,7 +27,7 @@ class GapWorkload {
   bool Live(int steps, uint64_t cut) {
     disk_->CrashAfter(cut);
     {
-      Options options = GapOptions();
+      Options options = EarlyOptions();
       options.segment_bytes = 4 << 10;
       StoreRig rig(disk_, options);
       Failure started = rig.Start();

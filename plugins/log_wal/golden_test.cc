@@ -14,6 +14,7 @@ namespace {
 
 Options GoldenOptions(int version = 2) {
   Options options = version >= 4 ? GapOptions() : version >= 3 ? BulkOptions() : SmallOptions();
+  if (version >= 5) options = EarlyOptions();
   options.journal_file_bytes = 32 << 10;
   options.segment_bytes = 4 << 10;
   options.file_id_seed = 12345;

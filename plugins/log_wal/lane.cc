@@ -19,9 +19,22 @@ constexpr size_t kCrowdMin = 3;
 constexpr std::chrono::microseconds kGatherTime{500};
 constexpr uint64_t kReserveBytesMax = 1ull << 20;
 
-bool HasRecordsOfClients(const Lane::Operation& operation) {
-  return operation.client ||
-         std::ranges::any_of(operation.record.entries, [](const Entry& entry) { return entry.meta.offset_count > 0; });
+size_t CountBatches(const Lane::Operation& operation) {
+  return static_cast<size_t>(
+      std::ranges::count_if(operation.record.entries, [](const Entry& entry) { return entry.meta.offset_count > 0; }));
+}
+
+bool HasRecordsOfClients(const Lane::Operation& operation) { return operation.client || CountBatches(operation) > 0; }
+
+int SyncJournal(Store& store, File& file, const std::string& path) {
+  const uint64_t start = store.host().NowNs();
+  if (const int error = file.SyncData()) {
+    // The kernel may have dropped the pages and marked them clean: trying again would lie.
+    store.SetFatal("fdatasync of " + path + ": " + std::strerror(error));
+    return error;
+  }
+  store.NoteSync(store.host().NowNs() - start);
+  return 0;
 }
 
 }  // namespace
@@ -53,7 +66,8 @@ void Lane::Stop() {
   }
   wake_.notify_one();
   thread_.join();
-  store_.mark().Note({{store_.run(), id_}, durable_sequence_});
+  // After a failure the last frame may be synced although its payloads are not.
+  if (!store_.fatal()) store_.mark().Note({{store_.run(), id_}, durable_sequence_});
 }
 
 chr_status Lane::Enqueue(Operation operation) {
@@ -68,7 +82,8 @@ chr_status Lane::Enqueue(Operation operation) {
     }
     submitter.inflight_bytes += operation.bytes;
     inflight_bytes_.fetch_add(operation.bytes, std::memory_order_relaxed);
-    wake = queue_.empty();
+    queued_batches_ += CountBatches(operation);
+    wake = queue_.empty() || (gathers_ && HasGathered());
     queue_.push_back(std::move(operation));
   }
   if (wake) wake_.notify_one();
@@ -94,7 +109,8 @@ void Lane::Run() {
     std::vector<Operation> round = TakeRound();
     if (round.empty()) break;
     AwaitMemory(round);
-    CompleteRound(round, Commit(round).message);
+    const uint64_t begun_ns = store_.host().NowNs();
+    CompleteRound(round, Commit(round).message, begun_ns);
   }
   if (unsynced_ && !store_.fatal()) (void)Sync();
 }
@@ -102,9 +118,11 @@ void Lane::Run() {
 Lane::Outcome Lane::Commit(std::vector<Operation>& round) {
   RenewFile(round);
   BulkWriter bulk(store_, round);
-  if (!bulk.empty() && PrepareForReferences()) bulk.Write();
+  if (!bulk.empty() && PrepareForReferences()) bulk.Write(file_.header.version >= kEarlyFormatVersion);
   Outcome outcome{CHR_E_FATAL, "an earlier write failed for good"};
-  if (!store_.fatal()) outcome = Write(round);
+  if (!store_.fatal()) outcome = Write(round, bulk);
+  bulk.AwaitSyncs();
+  if (outcome.status >= 0 && store_.fatal()) outcome = {CHR_E_FATAL, "the journal or a segment cannot be synced"};
   ApplyRound(round, outcome.status);
   bulk.Finish();
   return outcome;
@@ -113,8 +131,8 @@ Lane::Outcome Lane::Commit(std::vector<Operation>& round) {
 // The version of the journal also speaks for the segments, so it follows the cluster version at once.
 void Lane::RenewFile(const std::vector<Operation>& round) {
   const bool erases = file_.used_since < store_.pool().epoch() && std::ranges::any_of(round, &Operation::renews);
-  const bool outdated =
-      !full_ && file_.header.version < kGapFormatVersion && store_.journal_version() >= kGapFormatVersion;
+  const uint32_t version = store_.journal_version();
+  const bool outdated = !full_ && file_.header.version < version && version >= kGapFormatVersion;
   if (store_.fatal() || !(erases || outdated)) return;
   if (Rotate(0, ReserveBytes(), !erases).status >= 0 || !erases) return;
   if (!store_.fatal()) RetireIntoReserve();  // this file may hold the space that another lane lacks
@@ -161,8 +179,25 @@ void Lane::AwaitWork(std::unique_lock<Mutex>& lock) {
     const std::chrono::nanoseconds delay(syncs ? store_.options().sync_interval_ns : store_.options().settle_ns);
     if (!settles_ && wake_.wait_for(lock, delay) != std::cv_status::timeout) continue;
     lock.unlock();
-    syncs ? (void)Sync() : Settle();
+    syncs ? SyncInBackground() : Settle();
     lock.lock();
+  }
+}
+
+bool Lane::HasGathered() const {
+  return stopping_ || gatherer_.HasAll(queued_batches_) || inflight_bytes() >= kRoundBytesMax;
+}
+
+void Lane::Gather(std::unique_lock<Mutex>& lock) {
+  const std::chrono::nanoseconds wait(gatherer_.WaitNs(store_.host().NowNs(), queued_batches_));
+  if (wait.count() > 0 && !HasGathered()) {
+    gathers_ = true;
+    wake_.wait_for(lock, wait, [this] { return HasGathered(); });
+    gathers_ = false;
+    gatherer_.OnWaited(queued_batches_);
+  } else if (crowd_ >= kCrowdMin && inflight_bytes() < store_.options().bulk_frame_bytes) {
+    // Many shards submit the parts of a request one after another. The first would otherwise get a sync of its own.
+    wake_.wait_for(lock, kGatherTime, [this] { return stopping_; });
   }
 }
 
@@ -170,9 +205,7 @@ void Lane::AwaitWork(std::unique_lock<Mutex>& lock) {
 std::vector<Lane::Operation> Lane::TakeRound() {
   std::unique_lock lock(mutex_);
   AwaitWork(lock);
-  // Many shards submit the parts of a request one after another. The first would otherwise get a sync of its own.
-  if (crowd_ >= kCrowdMin && inflight_bytes() < store_.options().bulk_frame_bytes)
-    wake_.wait_for(lock, kGatherTime, [this] { return stopping_; });
+  Gather(lock);
   std::vector<Operation> round;
   ++round_;
   uint64_t bytes = 0;
@@ -188,6 +221,7 @@ std::vector<Lane::Operation> Lane::TakeRound() {
       next.group->last_round = round_;
     }
     bytes += next.bytes;
+    queued_batches_ -= CountBatches(next);
     round.push_back(std::move(next));
     queue_.pop_front();
   }
@@ -275,7 +309,7 @@ bool MustSync(const Lane::Operation& operation) {
 
 }  // namespace
 
-Lane::Outcome Lane::Write(std::vector<Operation>& round) {
+Lane::Outcome Lane::Write(std::vector<Operation>& round, BulkWriter& bulk) {
   FrameBuilder frame;
   uint64_t reserve = 0;
   bool must_sync = store_.options().sync_always;
@@ -285,26 +319,36 @@ Lane::Outcome Lane::Write(std::vector<Operation>& round) {
     if (operation.status < 0) continue;
     must_sync = must_sync || MustSync(operation);
     reserve = std::max(reserve, LeavesFree(operation));
-    if (const Segment* const segment = operation.segment.get()) {
-      frame.AddReference(operation.record, {segment->first_index, segment->generation, operation.position});
+    if (operation.segment) {
+      frame.AddReference(operation.record, operation.location);
       file_.referenced_bytes += operation.bytes;
     } else if (operation.has_record) {
       frame.Add(operation.record);
     }
   }
   if (frame.record_count() > 0) {
-    Outcome written = WriteFrame(frame, reserve);
-    if (written.status == CHR_E_NO_SPACE && std::exchange(full_, true)) RetireIntoReserve();
-    if (written.status >= 0 && reserve == ReserveBytes()) full_ = false;
-    if (written.status < 0) return written;
+    if (Outcome written = AddFrame(frame, reserve, bulk); written.status < 0) return written;
     for (const Operation& operation : round) {
       if (operation.has_record && operation.status >= 0) file_.groups.insert(operation.group->id);
     }
   }
-  if (unsynced_ && (must_sync || store_.host().NowNs() - synced_at_ns_ >= store_.options().sync_interval_ns))
+  if (unsynced_ && must_sync) {
     if (!CHRONIK_MUTANT(completes_before_fsync)) (void)Sync();
-  if (store_.fatal()) return {CHR_E_FATAL, "the journal cannot be synced"};
+  } else if (unsynced_ && store_.host().NowNs() - synced_at_ns_ >= store_.options().sync_interval_ns) {
+    SyncInBackground();
+  }
   return {CHR_OK, message};
+}
+
+// A change of the file may wait for the flusher, which needs the groups that `bulk` holds until their syncs end.
+Lane::Outcome Lane::AddFrame(FrameBuilder& frame, uint64_t reserve, BulkWriter& bulk) {
+  if (position_ + frame.padded_bytes() + reserve > std::min(file_.ready, file_.size)) bulk.AwaitSyncs();
+  if (store_.fatal()) return {CHR_E_FATAL, "an earlier write failed for good"};
+  Outcome written = WriteFrame(frame, reserve);
+  if (written.status < 0) bulk.AwaitSyncs();
+  if (written.status == CHR_E_NO_SPACE && std::exchange(full_, true) && !store_.fatal()) RetireIntoReserve();
+  if (written.status >= 0 && reserve == ReserveBytes()) full_ = false;
+  return written;
 }
 
 // Once deletions have made its entries obsolete, the lane's file may hold all the space there is, and only a successor
@@ -416,18 +460,31 @@ Lane::Outcome Lane::WriteFrame(FrameBuilder& frame, uint64_t reserve) {
   return {CHR_OK, {}};
 }
 
+// Linux reports an error to only one of two syncs that overlap, so both must succeed.
 int Lane::Sync() {
-  const uint64_t start = store_.host().NowNs();
-  const int error = file_.file->SyncData();
+  const int own = SyncJournal(store_, *file_.file, file_.path);
+  const int other = AwaitBackgroundSync();
   synced_at_ns_ = store_.host().NowNs();
-  if (error != 0) {
-    // The kernel may have dropped the pages and marked them clean: trying again would lie.
-    store_.SetFatal("fdatasync of " + file_.path + ": " + std::strerror(error));
-    return error;
-  }
+  if (own != 0 || other != 0) return own != 0 ? own : other;
   unsynced_ = false;
   durable_sequence_ = frame_sequence_ - 1;
-  store_.NoteSync(synced_at_ns_ - start);
+  return 0;
+}
+
+// The lane waits only if the previous sync is still running after a whole interval, which bounds what can be lost.
+void Lane::SyncInBackground() {
+  if (AwaitBackgroundSync() != 0 || !unsynced_) return;
+  synced_at_ns_ = store_.host().NowNs();
+  auto sync = [&store = store_, file = file_.file, path = file_.path] { return SyncJournal(store, *file, path); };
+  background_sync_ = {store_.sync_threads().Start(std::move(sync)), frame_sequence_ - 1};
+}
+
+int Lane::AwaitBackgroundSync() {
+  const auto [ticket, sequence] = std::exchange(background_sync_, {});
+  if (!ticket) return 0;
+  if (const int error = store_.sync_threads().Await(ticket)) return error;
+  durable_sequence_ = sequence;
+  unsynced_ = sequence < frame_sequence_ - 1;
   return 0;
 }
 
@@ -557,12 +614,14 @@ void Lane::ApplyRound(std::vector<Operation>& round, chr_status outcome) {
   store_.AddTailBytes(tail_bytes);
 }
 
-void Lane::CompleteRound(std::vector<Operation>& round, const std::string& message) {
+void Lane::CompleteRound(std::vector<Operation>& round, const std::string& message, uint64_t begun_ns) {
   std::map<uint32_t, std::vector<chr_log_cqe>> completions;  // by the host's lane
   std::vector<uint32_t> writable;
   {
     const std::scoped_lock lock(mutex_);
+    size_t batches = 0;
     for (const Operation& operation : round) {
+      batches += CountBatches(operation);
       inflight_bytes_.fetch_sub(operation.bytes, std::memory_order_relaxed);
       if (operation.done.fn != nullptr) continue;
       completions[operation.host_lane].push_back({operation.tag, operation.last_index, operation.status, 0});
@@ -570,6 +629,7 @@ void Lane::CompleteRound(std::vector<Operation>& round, const std::string& messa
       submitter.inflight_bytes -= operation.bytes;
       if (std::exchange(submitter.wants_writable, false)) writable.push_back(operation.host_lane);
     }
+    gatherer_.OnCommitted(begun_ns, store_.host().NowNs(), batches, queued_batches_);
   }
   crowd_ = std::max(crowd_ / 2, completions.size());
   // Before the completions: whoever hears of the last one may submit again and must see that nothing is in flight.

@@ -14,12 +14,15 @@
 #include <string>
 #include <vector>
 
+#include "plugins/log_wal/gatherer.h"
 #include "plugins/log_wal/group.h"
 #include "plugins/log_wal/journal_file.h"
+#include "plugins/log_wal/sync_threads.h"
 #include "plugins/log_wal/threads.h"
 
 namespace chronik_log_wal {
 
+class BulkWriter;
 class Store;
 
 inline constexpr uint64_t kRoundBytesMax = 4ull << 20;  // of payload in one frame, unless one operation is larger
@@ -49,9 +52,9 @@ class Lane {
     chr_done done{};             // instead of a completion: destroy, and the store's own
     chr_status status = CHR_OK;  // below 0: it is not part of the frame
     uint64_t last_index = 0;     // of the group afterwards
-    // Set by BulkWriter for an append by reference: the segment with its entries, and where they begin in `.log`.
+    // Set by BulkWriter for an append by reference: the segment with its entries, and where they begin.
     SegmentPtr segment;
-    uint64_t position = 0;
+    PayloadLocation location;
   };
   // CHR_PENDING, or CHR_E_BUSY without having taken it.
   chr_status Enqueue(Operation operation);
@@ -73,15 +76,24 @@ class Lane {
     bool wants_writable = false;
   };
 
+  // With sync = "interval": a sync that no operation waits for.
+  struct BackgroundSync {
+    SyncThreads::Ticket ticket;  // null: there is none
+    uint64_t sequence = 0;       // of the last frame that it covers
+  };
+
   void Run();
   void AwaitWork(std::unique_lock<Mutex>& lock);
   void Settle();
+  bool HasGathered() const;
+  void Gather(std::unique_lock<Mutex>& lock);
   std::vector<Operation> TakeRound();
   void AwaitMemory(const std::vector<Operation>& round);
   Outcome Commit(std::vector<Operation>& round);
   void RenewFile(const std::vector<Operation>& round);
   bool PrepareForReferences();
-  Outcome Write(std::vector<Operation>& round);
+  Outcome Write(std::vector<Operation>& round, BulkWriter& bulk);
+  Outcome AddFrame(FrameBuilder& frame, uint64_t reserve, BulkWriter& bulk);
   chr_status Prepare(Operation& operation, std::string* message);
   chr_status PrepareSeal(Operation& operation);
   void RetireIntoReserve();
@@ -96,8 +108,10 @@ class Lane {
   Outcome WriteFileStart(JournalFile* next, FrameBuilder& states, uint64_t start_bytes, uint64_t order);
   int FindOffset(Operation& operation, std::string* path);
   int Sync();
+  void SyncInBackground();
+  int AwaitBackgroundSync();
   void ApplyRound(std::vector<Operation>& round, chr_status outcome);
-  void CompleteRound(std::vector<Operation>& round, const std::string& message);
+  void CompleteRound(std::vector<Operation>& round, const std::string& message, uint64_t begun_ns);
   Outcome Failed(const std::string& what, int error);
 
   Store& store_;
@@ -106,6 +120,9 @@ class Lane {
   Mutex mutex_;
   Condition wake_;
   std::deque<Operation> queue_;
+  size_t queued_batches_ = 0;  // record batches in `queue_`
+  Gatherer gatherer_;
+  bool gathers_ = false;  // the thread waits for HasGathered
   bool stopping_ = false;
   bool settles_ = false;                      // without waiting to be idle
   std::map<uint32_t, Submitter> submitters_;  // by the host's lane
@@ -125,6 +142,7 @@ class Lane {
   bool unsynced_ = false;
   bool full_ = false;  // since there was no room, none that leaves the whole reserve was written
   uint64_t synced_at_ns_ = 0;
+  BackgroundSync background_sync_;
   Thread thread_;
 };
 

@@ -247,6 +247,32 @@ TEST_F(LanesTest, UnderIntervalSyncABarrierMakesWhatPrecedesItDurableAndNothingE
   EXPECT_GT(lost, 0) << "the disk kept everything every time: the barrier was not needed";
 }
 
+TEST_F(LanesTest, UnderIntervalSyncAppendsCompleteDuringASyncAndABarrierDoesNot) {
+  constexpr std::chrono::hours kInterval{1000};
+  Options options = SmallOptions();
+  options.sync_always = false;
+  options.sync_interval_ns = static_cast<uint64_t>(std::chrono::nanoseconds(kInterval).count());
+  options.journal_file_bytes = 1 << 20;
+  disk_ = std::make_shared<FaultyDisk>(1);
+  Boot(options);
+  ASSERT_TRUE(rig_->Open(1).ok());
+  Append(1, 1);
+  disk_->HoldNextSync("/journal/");
+  rig_->host().AdvanceClock(kInterval);
+  Append(1, 1);
+  disk_->AwaitHeld();
+  for (int i = 0; i < 3; ++i) Append(1, 1);
+  const uint64_t before = syncs();
+  const uint64_t barrier = rig_->Barrier(0);
+  while (syncs() == before) std::this_thread::yield();
+  EXPECT_FALSE(rig_->Completed(barrier)) << "the earlier sync may still report an error";
+  disk_->Release();
+  ASSERT_EQ(rig_->Wait(barrier), CHR_OK);
+  PowerCut(options);
+  ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+  ExpectImage(1);
+}
+
 TEST_F(LanesTest, UnderIntervalSyncAVoteIsDurableAllTheSame) {
   Options options = SmallOptions();
   options.sync_always = false;

@@ -22,6 +22,7 @@ Failure Recovery::Run() {
   if (Failure f = ReplayAroundMissingEntries(); !f.ok()) return f;
   if (Failure f = CheckGroups(); !f.ok()) return f;
   for (const std::string& warning : warnings_) store_.host().Log(CHR_LOG_WARN, warning);
+  if (Failure f = early_references_.MakeDurable(); !f.ok()) return f;
   for (FoundJournal& found : files_) {
     if (Failure f = MakeDurable(found); !f.ok()) return f;
   }
@@ -85,13 +86,19 @@ Failure Recovery::ReadFile(const std::string& name, const std::vector<std::strin
       if (record.type == RecordType::kState)
         last_residences_[record.group] = std::max(last_residences_[record.group], record.state.residence);
       if (record.type != RecordType::kReference) continue;
-      if (found.file.header.version < kReferenceFormatVersion)
+      if (found.file.header.version < (record.location.early ? kEarlyFormatVersion : kReferenceFormatVersion))
         return Corrupt(found.Place(frame.position) + ": a record is newer than the file's version");
       ++references_[record.group].left;
     }
     return {};
   };
-  if (Failure f = found.ReadFrames(durable, count); !f.ok()) return f;
+  // A later run has checked the last frame already, and may have changed the segments since.
+  const auto later = std::ranges::lower_bound(names, JournalFileName({.run = next.run + 1}));
+  const bool is_newest_run = later == names.end() || !later->starts_with("j-");
+  const auto check = [&](const std::vector<Record>& records, bool* is_torn) {
+    return is_newest_run ? early_references_.Check(records, is_torn) : Failure{};
+  };
+  if (Failure f = found.ReadFrames(durable, check, count); !f.ok()) return f;
   warnings_.insert(warnings_.end(), found.warnings.begin(), found.warnings.end());
   files_.push_back(std::move(found));
   return {};
@@ -190,6 +197,11 @@ Failure Recovery::MakeDurable(FoundJournal& found) {
     if (Failure f = found.ReadAgain(frame, &bytes, &records); !f.ok()) return f;
     if (const int error = file.WriteAt(frame.position, bytes.data(), bytes.size()))
       return Io("writing " + found.file.path + " again", error);
+  }
+  if (found.ends_before_frame) {  // later starts would believe that frame
+    const std::string zeros(kFrameHeaderBytes, '\0');
+    if (const int error = file.WriteAt(found.end, zeros.data(), zeros.size()))
+      return Io("writing " + found.file.path, error);
   }
   if (const int error = file.SyncData()) return Io("fdatasync of " + found.file.path, error);
   return {};
@@ -537,7 +549,8 @@ Failure Recovery::CheckGroups() {
     if (Failure f = FindDeadFiles(group); !f.ok()) return f;
     CheckTerms(*group);
     const auto lacks_rows = [](const SegmentPtr& segment) { return segment->lacks_index; };
-    group->lost_entries = incomplete_.contains(id) || std::ranges::any_of(group->segments, lacks_rows);
+    group->lost_entries =
+        incomplete_.contains(id) || early_references_.HasDamage(id) || std::ranges::any_of(group->segments, lacks_rows);
     known.insert(group->directory);
   }
   std::vector<std::string> names;

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "plugins/log_wal/early_references.h"
 #include "plugins/log_wal/found_journal.h"
 #include "plugins/log_wal/journaled_tail.h"
 #include "plugins/log_wal/store.h"
@@ -68,6 +69,7 @@ class Recovery {
 
   Store& store_;
   std::vector<FoundJournal> files_;
+  EarlyReferences early_references_{store_};
   std::vector<std::string> free_files_;
   FlushMark::Sequences marked_;
   std::vector<std::string> warnings_;          // logged once the start is sure to go on

@@ -87,8 +87,9 @@ int SegmentAppender::Write() {
   return error;
 }
 
-int SegmentAppender::Sync() {
-  if (const int error = log_->SyncData()) return SyncError(error);
+int SegmentAppender::SyncLog() { return SyncError(log_->SyncData()); }
+
+int SegmentAppender::SyncRows() {
   if (syncs_rows_) return SyncError(rix_->SyncData());
   // Linux may forget the write-back error of a closed file.
   return grown_.held_open ? 0 : SyncError(rix_->WriteBack(0, 0));

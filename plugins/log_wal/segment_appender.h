@@ -13,7 +13,7 @@
 
 namespace chronik_log_wal {
 
-// Call Open, Add, Write and Sync in this order, with the group's flush_mutex held. Errors are errno values.
+// Call Open, Add, Write and the syncs in this order, with the group's flush_mutex held. Errors are errno values.
 class SegmentAppender {
  public:
   explicit SegmentAppender(const Segment& segment);
@@ -23,8 +23,11 @@ class SegmentAppender {
   // Returns the segment as it will be with these entries, once they are synced. They must outlive Write.
   SegmentPtr Add(const std::vector<Entry>& entries);
   int Write();
-  // Afterwards the segment is durable, but for its directory entries and for rows that the journal has or is to get.
-  int Sync();
+  // After both, the segment is durable, but for its directory entries and for rows that the journal has or is to get.
+  // They may run at the same time.
+  int SyncLog();
+  int SyncRows();
+  bool SyncsRows() const { return syncs_rows_ || !grown_.held_open; }  // false: SyncRows does nothing
 
   uint64_t log_bytes() const { return grown_.log_bytes; }
 

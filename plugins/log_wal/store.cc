@@ -63,6 +63,7 @@ void Store::SetClusterVersion(uint32_t version) {
 }
 
 uint32_t Store::journal_version() const {
+  if (cluster_version_.load() >= kEarlyClusterVersion) return kEarlyFormatVersion;
   if (cluster_version_.load() >= kGapClusterVersion) return kGapFormatVersion;
   return cluster_version_.load() >= kReferenceClusterVersion ? kReferenceFormatVersion : kBaseFormatVersion;
 }
@@ -175,6 +176,7 @@ void Store::Stop() {
   flush_wake_.notify_one();
   room_made_.notify_all();
   for (Lane* const lane : lanes_.Started()) lane->Stop();
+  sync_threads_.Stop();
   pool_.Stop();
   if (flusher_.joinable()) flusher_.join();
   // After this stop a damaged last frame is no torn one. On a full disk it may still be taken for that.

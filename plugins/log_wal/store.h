@@ -28,6 +28,7 @@
 #include "plugins/log_wal/journal_pool.h"
 #include "plugins/log_wal/lane_table.h"
 #include "plugins/log_wal/read_cache.h"
+#include "plugins/log_wal/sync_threads.h"
 #include "plugins/log_wal/threads.h"
 
 namespace chronik_log_wal {
@@ -58,6 +59,7 @@ struct Options {
   uint64_t read_ahead_bytes = 16ull << 20;                        // of all groups
   size_t unsynced_segments_open_max = 64;                         // see UnsyncedFiles
   size_t flush_threads = 4;                                       // while the flusher is behind
+  size_t sync_threads = 32;                                       // at most
   bool sync_always = true;
   uint64_t sync_interval_ns = 0;
   uint64_t flush_retry_ns = 1'000'000'000;   // after a full disk
@@ -131,6 +133,7 @@ class Store {
   ReadCache& read_cache() { return read_cache_; }
   void ExpireReadsLater();
   FlushMark& mark() { return mark_; }
+  SyncThreads& sync_threads() { return sync_threads_; }
   // Work that may block, on a thread of the host; Stop waits for it. False: it was not taken.
   bool PostBlocking(std::function<void()> work);
   void RetireJournalFile(JournalFile file);  // full, or found at start: back once its entries are in segments
@@ -249,6 +252,7 @@ class Store {
   ReadCache read_cache_{options_.read_ahead_bytes};
   Eraser eraser_{*this};
   FlushMark mark_{*fs_, journal_directory()};
+  SyncThreads sync_threads_{options_.sync_threads};
 
   Mutex flush_mutex_;
   Condition flush_wake_;              // the flusher waits

@@ -186,6 +186,12 @@ Options GapOptions() {
   return options;
 }
 
+Options EarlyOptions() {
+  Options options = GapOptions();
+  options.cluster_version = kEarlyClusterVersion;
+  return options;
+}
+
 LogEntry GapOver(const LogEntry& first, const LogEntry& last) {
   const auto offsets = static_cast<uint32_t>(last.base_offset + last.offset_count - first.base_offset);
   return {last.index,

@@ -67,6 +67,7 @@ class FakeHost {
   void OnFatal(std::function<void()> hook);  // runs inside the report
   // Whatever the store does takes so long from now on, by its clock.
   void EverythingTakes(std::chrono::nanoseconds step) { clock_step_ns_ = static_cast<uint64_t>(step.count()); }
+  void AdvanceClock(std::chrono::nanoseconds by) { clock_ns_ += static_cast<uint64_t>(by.count()); }
 
  private:
   void Work();
@@ -94,6 +95,8 @@ Options SmallOptions();
 Options BulkOptions();
 // The same at cluster version 4, with deleted entries erased as soon as a policy asks for it.
 Options GapOptions();
+// The same with early references.
+Options EarlyOptions();
 
 class StoreRig {
  public:

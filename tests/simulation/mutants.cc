@@ -74,6 +74,7 @@ constexpr Mutant kMutants[] = {
     {"payload_checksum_ignored", "P39", "damage", 45, 1},
     {"journal_freed_before_segments_are_synced", "P33", "alone", 15, 2},
     {"reference_before_segment_sync", "a reference without its payload", "alone", 15, 2},
+    {"early_reference_is_believed", "a reference without its payload", "alone", 60, 1},
     {"referenced_segment_name_not_synced", "P33", "alone", 40, 2},
     {"suffix_stays_in_segments", "P29", "network", 15, 1},
     {"acks_before_commit", "acks=all is acks=1", "brokers-network", 20, 1},

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// A lane syncs a frame together with the payloads that it refers to, so after a crash the last frame may lack them.
+// This class checks those payloads at a start. FORMAT.md, "Early references", has the rules.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "plugins/log_wal/store.h"
+
+namespace chronik_log_wal {
+
+class EarlyReferences {
+ public:
+  explicit EarlyReferences(Store& store) : store_(store) {}
+
+  // Takes the records of a frame that may not have completed. `is_torn`: it has not, and must be dropped.
+  Failure Check(const std::vector<Record>& records, bool* is_torn);
+  // Writes the payloads of the frames that were kept again, and syncs them: they may be in the page cache only.
+  Failure MakeDurable();
+  // Whether a frame was kept although a payload of this group is damaged.
+  bool HasDamage(uint64_t group) const { return damaged_groups_.contains(group); }
+
+ private:
+  enum class Finding : uint8_t { kSound, kDamaged, kTorn };  // from best to worst
+
+  // Where one payload is.
+  struct Range {
+    std::string path;
+    uint64_t position = 0;
+    uint64_t size = 0;
+  };
+
+  int Inspect(const Record& record, std::vector<Range>* readable, Finding* finding);
+  std::string PathOf(const Record& record) const;
+
+  Store& store_;
+  std::vector<Range> kept_;
+  std::set<uint64_t> damaged_groups_;
+};
+
+}  // namespace chronik_log_wal
