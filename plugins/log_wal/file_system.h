@@ -23,6 +23,10 @@ inline bool IsShortage(int error) { return IsFull(error) || error == EMFILE || e
 // What a sync says is final, a full disk too: it tells of pages that are lost. Without a descriptor it did not begin.
 inline int SyncError(int error) { return IsFull(error) ? EIO : error; }
 
+// In which units a mapping reads what is not cached. Huge folios cost less per byte, but Linux reads two at a time,
+// which is up to 4 MiB more than was asked for.
+enum class Folios : uint8_t { kAny, kHuge };
+
 class File {
  public:
   virtual ~File() = default;
@@ -37,7 +41,7 @@ class File {
   // Reads exactly `size` bytes; ENODATA at the end of the file.
   virtual int ReadAt(uint64_t position, void* out, size_t size) = 0;
   // The same bytes without a copy, or none; see locked_mapping.h.
-  virtual Buffer Map(uint64_t /*position*/, size_t /*size*/) { return {}; }
+  virtual Buffer Map(uint64_t /*position*/, size_t /*size*/, Folios /*folios*/) { return {}; }
   // See locked_mapping.h.
   virtual int FreePrefix(uint64_t /*end*/) { return EOPNOTSUPP; }
   virtual int SyncData() = 0;  // fdatasync

@@ -74,7 +74,7 @@ struct Mapping : chr_owner {
 
 }  // namespace
 
-Buffer MapLocked(int fd, uint64_t position, size_t size) {
+Buffer MapLocked(int fd, uint64_t position, size_t size, Folios folios) {
   struct stat file{};
   if (size < kMappedBytesMin || ::fstat(fd, &file) != 0 ||
       std::cmp_greater(position + size + FolioBytesMax(), file.st_size))
@@ -88,6 +88,7 @@ Buffer MapLocked(int fd, uint64_t position, size_t size) {
   mapping->address = ::mmap(nullptr, mapping->size, PROT_READ, MAP_SHARED, fd, static_cast<off_t>(mapping->position));
   if (mapping->address == MAP_FAILED) return {};
   ::madvise(mapping->address, mapping->size, MADV_SEQUENTIAL);  // reads ahead instead of around
+  if (folios == Folios::kHuge) ::madvise(mapping->address, mapping->size, MADV_HUGEPAGE);
   if (::mlock(mapping->address, mapping->size) != 0) return {};
   mapping->fd = KeepDescriptor(fd);
   const uint8_t* const data = static_cast<const uint8_t*>(mapping->address) + skipped;

@@ -10,13 +10,13 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "plugins/log_wal/bytes.h"
+#include "plugins/log_wal/file_system.h"
 
 namespace chronik_log_wal {
 
 // Empty if the range is small or near the file's end, cannot be read, or RLIMIT_MEMLOCK is used up; the caller then
 // copies it. The range must never be overwritten or truncated. The file may be closed and removed.
-Buffer MapLocked(int fd, uint64_t position, size_t size);
+Buffer MapLocked(int fd, uint64_t position, size_t size, Folios folios);
 
 // Frees the disk space of the whole folios before `end`, which then read as zeros. Pages that a socket still refers to
 // keep their bytes. An errno; EAGAIN while any part of the file is mapped.

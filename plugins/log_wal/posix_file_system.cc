@@ -81,7 +81,7 @@ class PosixFile : public File {
     }
     return 0;
   }
-  Buffer Map(uint64_t position, size_t size) override { return MapLocked(fd_, position, size); }
+  Buffer Map(uint64_t position, size_t size, Folios folios) override { return MapLocked(fd_, position, size, folios); }
   int FreePrefix(uint64_t end) override { return PunchPrefix(fd_, end); }
   int SyncData() override { return ::fdatasync(fd_) == 0 ? 0 : errno; }
   int WriteBack(uint64_t position, uint64_t size) override {

@@ -271,6 +271,7 @@ class ColdRead {
   // An error is left for the consumer's own read to report. A result that reaches the end is dropped, because a later
   // read may give more.
   void RunAhead() {
+    folios_ = Folios::kHuge;  // the reservation bounds how many partitions are read so far ahead
     const ReadCache::Key reserved = key();
     std::vector<Entry> entries;
     if (Load(&entries) != 0 || key() != reserved ||
@@ -333,7 +334,7 @@ class ColdRead {
       if (segment->last_index() < from) continue;
       // Mostly it is the one in which the entry was found just now.
       if (const int error = reader_.path() == segment->path ? 0 : reader_.Open(store_.fs(), *segment)) return error;
-      reader_.MapThrough(view_.committed);
+      reader_.MapThrough(view_.committed, folios_);
       const uint64_t end = std::min(segment->last_index() + 1, view_.end_index);
       const int error = reader_.ReadEntries(std::min(from, end - 1), end, max_bytes, max_entries, out);
       // A rewrite may have put a gap over the beginning of the log.
@@ -359,6 +360,7 @@ class ColdRead {
   const chr_log_read what_;
   View view_;
   SegmentReader reader_;
+  Folios folios_ = Folios::kAny;
 };
 
 }  // namespace

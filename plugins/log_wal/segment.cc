@@ -370,7 +370,7 @@ int SegmentReader::ReadEntries(uint64_t from, uint64_t end, uint64_t max_bytes, 
     rows.push_back(std::move(row));
   }
   const bool may_map = stored > 0 && stored == bytes && rows.back().meta.index <= map_through_;
-  Buffer all = may_map ? log_->Map(rows.front().stored_at, stored) : Buffer();
+  Buffer all = may_map ? log_->Map(rows.front().stored_at, stored, folios_) : Buffer();
   const bool mapped = all.size() > 0;
   if (!mapped) all = Buffer::Allocate(bytes);
   if (!mapped && stored > 0) {

@@ -127,7 +127,10 @@ class SegmentReader {
   // Before Open, for a repair: blocks that cannot be read count as damaged.
   void ReadAroundBadBlocks() { salvages_ = true; }
   // Payloads up to this entry are never overwritten, so they may be mapped instead of copied.
-  void MapThrough(uint64_t committed) { map_through_ = committed; }
+  void MapThrough(uint64_t committed, Folios folios = Folios::kAny) {
+    map_through_ = committed;
+    folios_ = folios;
+  }
   const std::string& path() const { return path_; }  // of the segment that was opened last
   // The row that covers the index.
   int ReadRow(uint64_t index, Row* out);
@@ -152,6 +155,7 @@ class SegmentReader {
   bool verifies_ = true;
   bool salvages_ = false;
   uint64_t map_through_ = 0;
+  Folios folios_ = Folios::kAny;
   uint64_t first_index_ = 0;
   uint64_t rows_ = 0;
   uint64_t skipped_ = 0;
