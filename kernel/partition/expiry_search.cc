@@ -2,6 +2,7 @@
 #include "kernel/partition/expiry_search.h"
 
 #include <algorithm>
+#include <iterator>
 #include <optional>
 #include <span>
 #include <utility>
@@ -44,8 +45,8 @@ DueChunks SumChunksBefore(std::span<const archive::Chunk> chunks, Offset start) 
 
 // Moves `start` back over the chunks before it that have nothing but gaps.
 Offset BeforeChunksOfGaps(std::span<const archive::Chunk> chunks, Offset start) {
-  auto chunk = std::ranges::lower_bound(chunks, start, {}, &archive::Chunk::base_offset);
-  while (chunk != chunks.begin() && (--chunk)->max_timestamp < 0) start = chunk->base_offset;
+  auto next = std::ranges::lower_bound(chunks, start, {}, &archive::Chunk::base_offset);
+  for (; next != chunks.begin() && std::prev(next)->max_timestamp < 0; --next) start = std::prev(next)->base_offset;
   return start;
 }
 
