@@ -10,14 +10,12 @@
 #include <deque>
 #include <map>
 #include <mutex>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "plugins/log_wal/gatherer.h"
 #include "plugins/log_wal/group.h"
-#include "plugins/log_wal/journal_file.h"
-#include "plugins/log_wal/sync_threads.h"
+#include "plugins/log_wal/journal_writer.h"
 #include "plugins/log_wal/threads.h"
 
 namespace chronik_log_wal {
@@ -62,24 +60,15 @@ class Lane {
   void EnqueueOwn(Operation operation);
   uint64_t inflight_bytes() const { return inflight_bytes_.load(std::memory_order_relaxed); }
   // Whether a start would have much of the journal to read. SettleSoon ends that, and returns whether it was so.
-  bool should_settle() const { return should_settle_.load(); }
+  bool should_settle() const { return journal_.should_settle(); }
   bool SettleSoon();
 
  private:
-  struct Outcome {
-    chr_status status;
-    std::string message;
-  };
+  using Outcome = JournalWriter::Outcome;
 
   struct Submitter {
     uint64_t inflight_bytes = 0;
     bool wants_writable = false;
-  };
-
-  // With sync = "interval": a sync that no operation waits for.
-  struct BackgroundSync {
-    SyncThreads::Ticket ticket;  // null: there is none
-    uint64_t sequence = 0;       // of the last frame that it covers
   };
 
   void Run();
@@ -96,23 +85,10 @@ class Lane {
   Outcome AddFrame(FrameBuilder& frame, uint64_t reserve, BulkWriter& bulk);
   chr_status Prepare(Operation& operation, std::string* message);
   chr_status PrepareSeal(Operation& operation);
-  void RetireIntoReserve();
-  uint64_t ReserveBytes() const;
   uint64_t LeavesFree(const Operation& operation) const;
-  int MakeRoom(JournalFile* file, uint64_t position, uint64_t frame_bytes, uint64_t reserve);
-  uint64_t NextFileBytes(size_t groups);
-  void PrepareNextFile();
-  Outcome WriteFrame(FrameBuilder& frame, uint64_t reserve);
-  Outcome Rotate(uint64_t frame_bytes, uint64_t reserve, bool to_begin = false);
-  void CollectStates(FrameBuilder* states, std::set<uint64_t>* groups);
-  Outcome WriteFileStart(JournalFile* next, FrameBuilder& states, uint64_t start_bytes, uint64_t order);
   int FindOffset(Operation& operation, std::string* path);
-  int Sync();
-  void SyncInBackground();
-  int AwaitBackgroundSync();
   void ApplyRound(std::vector<Operation>& round, chr_status outcome);
   void CompleteRound(std::vector<Operation>& round, const std::string& message, uint64_t begun_ns);
-  Outcome Failed(const std::string& what, int error);
 
   Store& store_;
   const uint32_t id_;
@@ -126,23 +102,13 @@ class Lane {
   bool stopping_ = false;
   bool settles_ = false;                      // without waiting to be idle
   std::map<uint32_t, Submitter> submitters_;  // by the host's lane
-  std::atomic<bool> should_settle_{false};
   std::atomic<uint64_t> inflight_bytes_{0};
 
   // The committing thread's own.
-  JournalFile file_;
-  uint64_t position_ = 0;
-  uint64_t written_bytes_ = 0;  // of frames, since the start
-  uint64_t settled_bytes_ = 0;  // of those, before the last Settle
-  uint64_t file_sequence_ = 0;
+  JournalWriter journal_{store_, id_};
   uint64_t round_ = 0;
-  size_t crowd_ = 0;  // of the host's lanes in recent rounds; halves with each round
-  uint64_t frame_sequence_ = 1;
-  uint64_t durable_sequence_ = 0;
-  bool unsynced_ = false;
+  size_t crowd_ = 0;   // of the host's lanes in recent rounds; halves with each round
   bool full_ = false;  // since there was no room, none that leaves the whole reserve was written
-  uint64_t synced_at_ns_ = 0;
-  BackgroundSync background_sync_;
   Thread thread_;
 };
 
