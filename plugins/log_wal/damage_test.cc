@@ -97,6 +97,19 @@ TEST_F(DamageTest, ALastCommitThatIsDamagedAndNotTornKeepsItsPlaceInTheLog) {
   }
 }
 
+TEST_F(DamageTest, ABadBlockIsRepairedAlsoWhereItHeldZeros) {
+  ASSERT_TRUE(rig_->Open(1).ok());
+  std::vector<LogEntry> entries = Continue(model_[1], 1, kFrameAlign);
+  entries.front().payload.resize(kFrameAlign + 4, '\0');
+  ASSERT_EQ(rig_->Wait(rig_->Append(1, entries)), CHR_OK);
+  model_[1].Append(entries);
+  Append(1, 1);
+  EagerFlusher();
+  disk_->FailBlock(disk_->Files(".log").back(), kFrameAlign);
+  ASSERT_EQ(rig_->Rewrite(1, model_[1].entries), CHR_OK);
+  ExpectImage(1);
+}
+
 TEST_F(DamageTest, ALostSectorIsDamageOnlyIfALaterCommitShowsThatItWasSynced) {
   ASSERT_TRUE(rig_->Open(1).ok());
   for (int i = 0; i < 3; ++i) Append(1, 1, 3000);

@@ -34,7 +34,7 @@ bool IsDamaged(SegmentReader& reader, const EntryMeta& replacement) {
       return error == EBADMSG;
     next = entries.back().meta.index + 1;
   }
-  return false;
+  return reader.HasMetBadBlock();
 }
 
 // A gap over several segments is stored in parts, which the host will offer to merge again and again.

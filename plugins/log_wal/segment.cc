@@ -204,9 +204,14 @@ int SegmentReader::Open(FileSystem& fs, const Segment& segment) {
   if (const int error = fs.Open(segment.path + ".log", false, &log_)) return error;
   if (const int error = fs.Open(segment.path + ".rix", false, &rix_)) return error;
   if (!salvages_) return 0;
-  for (FilePtr* const file : {&log_, &rix_}) *file = std::make_shared<SalvagedFile>(std::move(*file));
+  const auto salvaged_log = std::make_shared<SalvagedFile>(std::move(log_));
+  salvaged_log_ = salvaged_log;
+  log_ = salvaged_log;
+  rix_ = std::make_shared<SalvagedFile>(std::move(rix_));
   return 0;
 }
+
+bool SegmentReader::HasMetBadBlock() const { return salvaged_log_ && salvaged_log_->HasBadBlock(0, UINT64_MAX); }
 
 int SegmentReader::ReadPackedRow(uint64_t number, Row* out) {
   if (number < unpacked_first_ || number - unpacked_first_ >= unpacked_.size()) {

@@ -118,6 +118,8 @@ struct Cut {
 int ReadCut(FileSystem& fs, const Segment& segment, uint64_t index, Cut* cut);
 void ShortenTo(Segment& segment, uint64_t end, const Cut& cut);
 
+class SalvagedFile;
+
 // EBADMSG: what was read is wrong, or missing. Any other errno is the file system's.
 class SegmentReader {
  public:
@@ -126,6 +128,8 @@ class SegmentReader {
   void DoNotVerify() { verifies_ = false; }
   // Before Open, for a repair: blocks that cannot be read count as damaged.
   void ReadAroundBadBlocks() { salvages_ = true; }
+  // Of `.log`. Such a block reads as zeros, which a checksum does not notice if zeros were stored there.
+  bool HasMetBadBlock() const;
   // Payloads up to this entry are never overwritten, so they may be mapped instead of copied.
   void MapThrough(uint64_t committed, Folios folios = Folios::kAny) {
     map_through_ = committed;
@@ -161,6 +165,7 @@ class SegmentReader {
   uint64_t skipped_ = 0;
   uint64_t latest_index_ = 0;  // of the row that was read last, which saves sequential reads a search
   uint64_t latest_number_ = 0;
+  std::shared_ptr<const SalvagedFile> salvaged_log_;
   FilePtr log_;
   FilePtr rix_;
   std::vector<uint8_t> block_;  // rows from block_first_ on
