@@ -31,6 +31,15 @@ void FullFollowers::Note(ReplicaId follower, const DiskStatus& status, Instant n
   if (status.full) full_[follower] = {status, now + kStatusLifetime};
 }
 
+// If the old voters of a joint configuration store a record and the new ones have no room for it, nobody can be elected
+// without it. So while a new voter is full, records wait the round trip that ends the change.
+bool FullFollowers::TakesRecords(const raft::RaftGroup& leader, Instant now) const {
+  const raft::Configuration& configuration = leader.configuration();
+  const auto is_full = [this](ReplicaId voter) { return full_.contains(voter); };
+  if (configuration.joint() && std::ranges::any_of(configuration.next_voters, is_full)) return false;
+  return CanCommit(leader, leader.next_offset() + 1, now);
+}
+
 bool FullFollowers::CanCommit(const raft::RaftGroup& leader, Offset end, Instant now) const {
   const std::vector<raft::PeerStatus> peers = leader.peers();
   return raft::QuorumHolds(leader.configuration(), [&](ReplicaId voter) {

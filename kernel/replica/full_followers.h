@@ -25,8 +25,8 @@ class FullFollowers {
 
   bool empty() const { return full_.empty(); }
   void Note(ReplicaId follower, const DiskStatus& status, Instant now);
-  // Whether a majority of the voters has the records before `end`, or has room for them.
-  bool CanCommit(const raft::RaftGroup& leader, Offset end, Instant now) const;
+  // Whether the leader may append another record.
+  bool TakesRecords(const raft::RaftGroup& leader, Instant now) const;
   // Call it now and then. Returns the voter that is to take over without the leader's tail.
   std::optional<ReplicaId> ChooseSuccessor(const raft::RaftGroup& leader, Instant now);
 
@@ -36,6 +36,8 @@ class FullFollowers {
     Instant until;
   };
 
+  // Whether a majority of the voters has the records before `end`, or has room for them.
+  bool CanCommit(const raft::RaftGroup& leader, Offset end, Instant now) const;
   bool CanWin(const raft::RaftGroup& leader, raft::EntryId last) const;
 
   std::map<ReplicaId, Full> full_;

@@ -35,6 +35,26 @@ TEST(FullFollowers, AJointConfigurationInTheTailDoesNotPreventTheHandOver) {
   EXPECT_EQ(successor_at(Instant() + FullFollowers::kBlockedMax), ReplicaId(std::min(stays, leaves)));
 }
 
+TEST(FullFollowers, RecordsWaitForTheEndOfAChangeOnlyIfANewVoterIsFull) {
+  constexpr uint64_t kNewVoter = 4;
+  raft::TestCluster cluster(3, 0, 1, {}, 1);
+  const uint64_t leader = cluster.ElectLeader();
+  const uint64_t stays = leader % 3 + 1;
+  const uint64_t leaves = stays % 3 + 1;
+  const raft::RaftGroup& group = cluster.group(leader);
+  const auto takes_records_beside = [&](uint64_t full) {
+    FullFollowers followers;
+    followers.Note(ReplicaId(full), {true, {group.last_index(), group.soft_state().term}, group.next_offset()}, {});
+    return followers.TakesRecords(group, {});
+  };
+  ASSERT_TRUE(cluster.Change(leader, {ReplicaId(leader), ReplicaId(stays), ReplicaId(kNewVoter)}, {}).ok());
+  ASSERT_TRUE(cluster.RunUntil([&] { return group.configuration().joint(); }));
+  EXPECT_FALSE(takes_records_beside(stays));
+  EXPECT_TRUE(takes_records_beside(leaves));
+  ASSERT_TRUE(cluster.RunUntil([&] { return !group.configuration().joint(); }));
+  EXPECT_TRUE(takes_records_beside(stays));
+}
+
 TEST(FullFollowers, AVoterThatTheTailDropsStillCountsForTheSuccessor) {
   constexpr uint64_t kNewVoter = 4;
   raft::TestCluster cluster(3, 0, 1, {}, 1);

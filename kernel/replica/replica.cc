@@ -224,8 +224,7 @@ Status Replica::writable() const {
 
 Status Replica::CheckRoom() const {
   if (shortage_) return *shortage_;
-  if (full_followers_.empty() || full_followers_.CanCommit(*raft_, raft_->next_offset() + 1, executor_.Now()))
-    return {};
+  if (full_followers_.empty() || full_followers_.TakesRecords(*raft_, executor_.Now())) return {};
   return Error{ErrorCode::kNoSpace, "no majority of the replicas has free disk space"};
 }
 
