@@ -78,7 +78,7 @@ void Broker::Start() {
 
 void Broker::Open() {
   Status status = log_->Attach(store_->table(), store_->self());
-  log_->SetClusterVersion(metadata::kWriteOnceVersion);
+  log_->SetClusterVersion(metadata::kNewestClusterVersion);
   if (status.ok()) status = store_->Start(log_->sink());
   for (const GroupId group : context_.groups) {
     if (!status.ok() || dead_) break;
