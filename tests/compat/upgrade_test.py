@@ -105,7 +105,7 @@ class Upgrade(ClusterTest):
             self.run_ctl(node, "cluster", "upgrade", "finalize")
             for _ in ("when it is finalized", "after a restart"):
                 wait_until(lambda: self.write_large(node, written) or bulk_bytes(node) > 0, 60, "an append bypasses the journal")
-                self.assertIn(4, journal_versions(node))
+                self.assertIn(5, journal_versions(node))
                 node.kill()
                 self.run_ctl(node, "log", "verify")
                 node.start(120)
