@@ -79,7 +79,7 @@ void Finish(Work work, std::vector<model::ProduceOutcome> outcomes) {
   if (work.acks == model::Acks::kNone) {
     // The client hears nothing; a closed connection is the only sign that something went wrong, as with Apache Kafka.
     work.call->NoteErrors(work.response);
-    // What it has sent meanwhile can still be forwarded to the new leader.
+    // Requests that the client has sent meanwhile can still be forwarded to the new leader.
     if (misdirected) return work.call->HangUp("a Produce request with acks=0 came to a broker that does not lead");
     if (failed) return work.call->Close("a Produce request with acks=0 failed");
     return work.call->NoReply();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the links between nodes tell their owner.
+// The events that the links between nodes report to their owner.
 #pragma once
 
 #include <chronik/transport.h>

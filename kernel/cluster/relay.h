@@ -44,7 +44,7 @@ class Relay {
 
   Relay(NodeId self, Executor& home, Network& network, LinkEvents& events);
 
-  // What the transport says of a direct link. Passed on, unless the peer is relayed.
+  // The transport's report of a direct link. It is passed on, unless the peer is relayed.
   void OnDirect(NodeId peer, bool up, bool process_gone, const std::string& why);
   // A frame of the kind kRelayed. kCorrupt: it is malformed.
   Status OnFrame(NodeId from, Lane lane, const Bytes& frame);

@@ -25,7 +25,7 @@ class Routes {
   };
   enum class Change : uint8_t { kNone, kFound, kRestarted };
 
-  // What to send in this tick. `targets`: the members without a connection. `relays`: the connected ones that relay.
+  // The probes of this tick. `targets`: the members without a connection. `relays`: the connected ones that relay.
   std::vector<Probe> Probes(const std::vector<NodeId>& targets, const std::vector<NodeId>& relays);
   // A tick has passed. Returns the targets whose routes are lost.
   std::vector<NodeId> Age();

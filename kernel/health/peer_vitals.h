@@ -35,7 +35,7 @@ class PeerVitals {
   bool MostClocksDiffer(WallTime own, Instant now, Duration tolerance) const;
   uint64_t NewestMetadataVersion() const;
   std::vector<Duration> WriteTimes(const std::string& storage_class) const;
-  // What the slowest disk of that peer needs for a write that waits for no other.
+  // The time that the peer's slowest disk needs for a write that waits for no other.
   Duration LowestWriteTime(NodeId peer) const;
 
  private:

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a node measures of itself and tells its peers every second, so that each can compare itself with the others.
+// The measurements that a node sends to its peers every second, so that each can compare itself with the others.
 #pragma once
 
 #include <cstdint>

@@ -24,7 +24,7 @@
 
 namespace chronik::partition {
 
-// What became of a batch that its client takes for delivered, and whose broker did not lead the partition.
+// The fate of a batch that its client takes for delivered, and whose broker did not lead the partition.
 enum class StrayFate : uint8_t { kSaved, kDropped, kUnknown };
 
 class RaftMetrics {

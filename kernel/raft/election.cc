@@ -87,7 +87,7 @@ void Impl::OnTick(uint32_t count) {
     }
     ++election_elapsed_;
     if (election_elapsed_ < election_timeout_) continue;
-    // Nobody has heard of a vote that is still being written.
+    // A vote is sent only once it is durable, so no new election begins while it is being written.
     if (leader_ == ReplicaId{} && done_sequence_ < vote_sequence_ && !Stalled()) continue;
     leader_ = ReplicaId{};
     if (CanCampaign()) {
