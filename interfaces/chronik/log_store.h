@@ -76,13 +76,21 @@ typedef struct chr_log_entry {
 #define CHR_LOG_HINT_FOLLOWER 1u /* an append of a follower: consumers will probably read another replica */
 #define CHR_LOG_HINT_CLIENT 2u   /* an append for a client, though without offsets: it frees no space */
 #endif
+#if CHR_TARGET_MINOR >= 4
+/* This append may complete before it is durable. Only a store with CHR_LOG_CAP_DEFER gets the flag, and only in a
+ * cluster that has reached version 5. The append replaces no entry, and changes neither term nor vote. It is durable
+ *   - within a time that the store documents, and after stop;
+ *   - once a later operation of its group without the flag, a barrier, or a later rewrite has completed.
+ * A crash can lose it only together with all later operations of its group. */
+#define CHR_LOG_DEFER_SYNC 4u
+#endif
 
 /* frozen: passed in arrays. The arrays (ops, entries, bufs, hard_state) are valid during submit only; the bytes that
  * bufs and blob point to stay valid and unchanged until the completion, and longer where the plugin retains their
  * owner. */
 typedef struct chr_log_op {
   uint32_t opcode;
-  uint32_t flags;       /* 0, or CHR_LOG_HINT_* */
+  uint32_t flags;       /* 0, or CHR_LOG_HINT_* and CHR_LOG_DEFER_SYNC */
   chr_log_group* group; /* NULL for a barrier */
   uint64_t tag;         /* returned in the completion */
   const chr_log_entry* entries;
@@ -169,6 +177,9 @@ typedef struct chr_log_term {
 #endif
 #if CHR_TARGET_MINOR >= 3
 #define CHR_LOG_CAP_GAPS 8u /* with REWRITE: it takes gaps, and a rewrite that is done survives a crash */
+#endif
+#if CHR_TARGET_MINOR >= 4
+#define CHR_LOG_CAP_DEFER 16u /* with HINTS: it acts on CHR_LOG_DEFER_SYNC */
 #endif
 typedef struct chr_log_caps {
   uint32_t struct_size;
