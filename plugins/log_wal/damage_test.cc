@@ -37,8 +37,8 @@ TEST_F(DamageTest, ATornLastFrameIsDroppedAndTheRestStays) {
   Append(1, 3);
   const LogImage before = model_[1];
   Append(1, 1);
-  disk_->Disconnect();
-  rig_.reset();
+  Kill();
+  RemoveReceipt();
   FlipTwoBits(Journal().back(), Frames(Journal().back()).back() + kFrameHeaderBytes + 20);
   Boot();
   ASSERT_EQ(rig_->host().warnings().size(), 1U);
@@ -114,6 +114,7 @@ TEST_F(DamageTest, ALostSectorIsDamageOnlyIfALaterCommitShowsThatItWasSynced) {
   ASSERT_TRUE(rig_->Open(1).ok());
   for (int i = 0; i < 3; ++i) Append(1, 1, 3000);
   Kill();
+  RemoveReceipt();
   std::string content = disk_->Content(Journal().back());
   for (const size_t i : {0, 2})
     content.replace(PositionOf(model_[1].entries[i].payload) + 1000, kSectorBytes, kSectorBytes, '\0');
@@ -125,6 +126,32 @@ TEST_F(DamageTest, ALostSectorIsDamageOnlyIfALaterCommitShowsThatItWasSynced) {
   EXPECT_EQ(rig_->group(1).state.last_index, 2U);
   EXPECT_EQ(ReadEntry(1), CHR_E_CORRUPT);
   EXPECT_EQ(ReadEntry(2), CHR_OK);
+}
+
+// The commit was acknowledged, and a replica without it could elect a leader that lacks it too.
+TEST_F(DamageTest, NoSectorOfACompletedLastCommitPassesForTorn) {
+  ASSERT_TRUE(rig_->Open(1).ok());
+  for (int i = 0; i < 2; ++i) Append(1, 1, 3000);
+  Kill();
+  const std::string path = Journal().back();
+  const uint64_t frame = LastFrame(path);
+  const auto files = disk_->Snapshot();
+  for (uint64_t sector = 0; sector * kSectorBytes < 3000; ++sector) {
+    for (const char filler : {'\0', 'x'}) {
+      rig_.reset();
+      disk_ = std::make_shared<FaultyDisk>(1);
+      for (const auto& [name, content] : files) disk_->Put(name, content);
+      disk_->Put(path,
+                 disk_->Content(path).replace(frame + (sector * kSectorBytes), kSectorBytes, kSectorBytes, filler));
+      if (sector == 0) {
+        EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
+        continue;
+      }
+      ASSERT_NO_FATAL_FAILURE(Boot());
+      ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+      EXPECT_EQ(ReadEntry(2), CHR_E_CORRUPT) << "sector " << sector;
+    }
+  }
 }
 
 TEST_F(DamageTest, NoOlderCheckpointStandsInForADamagedOne) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A lane syncs a frame together with the payloads that it refers to, so after a crash the last frame may lack them.
+// A lane syncs a frame together with the payloads that it refers to, so after a crash the last frames may lack them.
 // This class checks those payloads at a start. FORMAT.md, "Early references", has the rules.
 #pragma once
 

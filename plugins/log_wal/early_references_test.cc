@@ -129,6 +129,7 @@ TEST_F(EarlyReferencesTest, AnUnfinishedPayloadDropsItsFrameForGood) {
     Begin(1);
     Append(1, 1, kLastPayloadBytes);
     Kill();
+    RemoveReceipt();
     std::string log = disk_->Content(Log());
     tear(log, LastPayloadAt());
     disk_->Put(Log(), log);
@@ -147,6 +148,7 @@ TEST_F(EarlyReferencesTest, ADamagedPayloadKeepsItsPlaceAndIsRepaired) {
     Begin(1);
     Append(1, 1, kLastPayloadBytes);
     Kill();
+    RemoveReceipt();
     const size_t inside = LastPayloadAt() + 2500;
     bad_block ? disk_->FailBlock(Log(), inside) : disk_->FlipBit(Log(), inside);
     BootAndOpen();
@@ -157,15 +159,19 @@ TEST_F(EarlyReferencesTest, ADamagedPayloadKeepsItsPlaceAndIsRepaired) {
   }
 }
 
-TEST_F(EarlyReferencesTest, ALaterFrameProvesThatAnAppendHasCompleted) {
-  Append(1, 1, kLastPayloadBytes);
-  const size_t at = LastPayloadAt();
-  Append(1, 1, 10);
-  Kill();
-  disk_->Put(Log(), disk_->Content(Log()).replace(at + 1000, kSectorBytes, kSectorBytes, '\0'));
-  BootAndOpen();
-  ASSERT_EQ(rig_->Rewrite(1, {model_[1].entries[2]}), CHR_OK);
-  CutPowerAndCheck();
+TEST_F(EarlyReferencesTest, AReceiptOrALaterFrameProvesThatAnAppendHasCompleted) {
+  for (const bool later_frame : {false, true}) {
+    Begin(1);
+    Append(1, 1, kLastPayloadBytes);
+    const size_t at = LastPayloadAt();
+    if (later_frame) Append(1, 1, 10);
+    Kill();
+    if (later_frame) RemoveReceipt();
+    disk_->Put(Log(), disk_->Content(Log()).replace(at + 1000, kSectorBytes, kSectorBytes, '\0'));
+    BootAndOpen();
+    ASSERT_EQ(rig_->Rewrite(1, {model_[1].entries[2]}), CHR_OK);
+    CutPowerAndCheck();
+  }
 }
 
 }  // namespace

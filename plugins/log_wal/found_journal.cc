@@ -51,14 +51,14 @@ Failure FoundJournal::Open(FileSystem& fs, const std::string& directory, const s
   return {};
 }
 
-Failure FoundJournal::ReadFrames(uint64_t durable, const LastFrameCheck& check, const Visitor& visit) {
+Failure FoundJournal::ReadFrames(uint64_t durable, const PayloadCheck& check, const Visitor& visit) {
   for (end = kFileHeaderBytes; end < file.size; end = frames.back().end()) {
     std::optional<Frame> frame;
     std::vector<Record> records;
     if (Failure f = ReadFrame(durable, &frame, &records); !f.ok()) return f;
     if (!frame) break;
     if (frame->header.sequence > durable) {
-      if (Failure f = CheckIfLast(*frame, records, check); !f.ok()) return f;
+      if (Failure f = CheckPayloads(records, check); !f.ok()) return f;
       if (ends_before_frame) break;
     }
     if (Failure f = visit(*frame, records); !f.ok()) return f;
@@ -66,7 +66,7 @@ Failure FoundJournal::ReadFrames(uint64_t durable, const LastFrameCheck& check, 
   }
   ends_in_frame |= file.size < end;
   end = std::min(end, file.size);
-  Failure searched = FindSyncedFrameBehind();
+  Failure searched = FindOutIfSynced(&lacks_synced_frame);
   file.has_bad_block = reader_->HasBadBlock(0, file.size);
   return searched;
 }
@@ -105,8 +105,9 @@ Failure FoundJournal::SalvageFrame(uint64_t durable, Buffer& body, std::optional
   if (!salvage && HasBadBlock(damaged)) return Io(Place(end), EIO);
   const bool may_be_torn = salvage && (salvage->may_be_torn || CHRONIK_MUTANT(flipped_last_commit_is_dropped));
   if (may_be_torn && !HasBadBlock(damaged) && damaged.header.sequence > durable) {
-    if (Failure f = FindSyncedFrameBehind(); !f.ok()) return f;
-    if (!later_frames) salvage.reset();
+    bool was_synced = false;
+    if (Failure f = FindOutIfSynced(&was_synced); !f.ok()) return f;
+    if (!was_synced) salvage.reset();
   }
   if (!salvage || CHRONIK_MUTANT(damage_cut_like_a_torn_tail)) {
     warnings.push_back(Place(end) + ": dropping the last commit, which is incomplete or damaged");
@@ -120,33 +121,30 @@ Failure FoundJournal::SalvageFrame(uint64_t durable, Buffer& body, std::optional
   return {};
 }
 
-// A lane writes the next frame only after this one has completed, so its header is proof enough.
-Failure FoundJournal::CheckIfLast(const Frame& frame, const std::vector<Record>& records, const LastFrameCheck& check) {
+Failure FoundJournal::CheckPayloads(const std::vector<Record>& records, const PayloadCheck& check) {
   if (std::ranges::none_of(records, [](const Record& record) { return record.location.early; })) return {};
-  std::array<uint8_t, kFrameHeaderBytes> head{};
-  if (frame.end() + head.size() <= file.size) {
-    if (const int error = reader_->ReadAt(frame.end(), head.data(), head.size())) return Io(file.path, error);
-    const auto next = DecodeFrameHeader(head.data(), file.header.file_id);
-    if (next && next->sequence == frame.header.sequence + 1) return {};
-  }
+  bool was_synced = false;
+  if (Failure f = FindOutIfSynced(&was_synced); !f.ok() || was_synced) return f;
   if (Failure f = check(records, &ends_before_frame); !f.ok()) return f;
   if (ends_before_frame) warnings.push_back(Place(end) + ": dropping the last commit, which is incomplete or damaged");
   return {};
 }
 
-// A frame tells up to where the journal was synced when it was written: a damaged one below that is no torn write.
-Failure FoundJournal::FindSyncedFrameBehind() {
-  const uint64_t expected = last_frame() + 1;
-  Buffer block = Buffer::Allocate(256 * kFrameAlign);
-  later_frames = false;
-  for (uint64_t from = end; from < file.size && !later_frames; from += block.size()) {
-    const uint64_t bytes = std::min<uint64_t>(block.size(), file.size - from);
-    if (const int error = reader_->ReadAt(from, block.writable(), bytes)) return Io(file.path, error);
-    for (uint64_t at = 0; at + kFrameHeaderBytes <= bytes; at += kFrameAlign) {
-      const auto header = DecodeFrameHeader(block.data() + at, file.header.file_id);
-      later_frames |= header && header->sequence > expected && header->durable_sequence >= expected;
+// Frames and receipts tell up to where the journal was synced when they were written. If they cover the frame at `end`,
+// damage to it is no torn write. One search serves all later frames too.
+Failure FoundJournal::FindOutIfSynced(bool* was_synced) {
+  if (!proven_) {
+    uint64_t proven = 0;
+    Buffer block = Buffer::Allocate(256 * kFrameAlign);
+    for (uint64_t from = end; from < file.size; from += block.size()) {
+      const uint64_t bytes = std::min<uint64_t>(block.size(), file.size - from);
+      if (const int error = reader_->ReadAt(from, block.writable(), bytes)) return Io(file.path, error);
+      for (uint64_t at = 0; at + kFrameHeaderBytes <= bytes; at += kFrameAlign)
+        proven = std::max(proven, DecodeDurableSequence(block.data() + at, file.header.file_id));
     }
+    proven_ = proven;
   }
+  *was_synced = *proven_ > last_frame();
   return {};
 }
 

@@ -28,13 +28,13 @@ class FoundJournal {
     uint64_t end() const { return AlignUp(position + kFrameHeaderBytes + header.body_bytes); }
   };
   using Visitor = std::function<Failure(const Frame&, const std::vector<Record>&)>;
-  // Gets the records of the last frame, and says whether what they refer to is torn.
-  using LastFrameCheck = std::function<Failure(const std::vector<Record>&, bool* is_torn)>;
+  // Gets the records of a frame that may not have been synced, and says whether what they refer to is torn.
+  using PayloadCheck = std::function<Failure(const std::vector<Record>&, bool* is_torn)>;
 
   // Reads the header.
   Failure Open(FileSystem& fs, const std::string& directory, const std::string& name);
   // Visits the frames that count. Other files prove that those up to the sequence `durable` had reached the disk.
-  Failure ReadFrames(uint64_t durable, const LastFrameCheck& check, const Visitor& visit);
+  Failure ReadFrames(uint64_t durable, const PayloadCheck& check, const Visitor& visit);
   // `bytes` gets the frame with its header and padding.
   Failure ReadAgain(const Frame& frame, Buffer* bytes, std::vector<Record>* records);
   bool HasBadBlock(const Frame& frame) const {
@@ -45,18 +45,19 @@ class FoundJournal {
 
   JournalFile file;
   std::vector<Frame> frames;
-  uint64_t end = 0;                // position after the last frame that counts
-  bool ends_in_frame = false;      // the file ends before its last frame does
-  bool later_frames = false;       // frames that were written after the one at `end` was synced exist behind it
-  bool ends_before_frame = false;  // the frame at `end` is sound, but refers to torn payloads
+  uint64_t end = 0;                 // position after the last frame that counts
+  bool ends_in_frame = false;       // the file ends before its last frame does
+  bool lacks_synced_frame = false;  // a later frame or a receipt says that the frame at `end` was synced
+  bool ends_before_frame = false;   // the frame at `end` is sound, but refers to torn payloads
   std::vector<std::string> warnings;
 
  private:
   Failure ReadFrame(uint64_t durable, std::optional<Frame>* frame, std::vector<Record>* records);
   Failure SalvageFrame(uint64_t durable, Buffer& body, std::optional<Frame>* frame, std::vector<Record>* records);
-  Failure CheckIfLast(const Frame& frame, const std::vector<Record>& records, const LastFrameCheck& check);
-  Failure FindSyncedFrameBehind();
+  Failure CheckPayloads(const std::vector<Record>& records, const PayloadCheck& check);
+  Failure FindOutIfSynced(bool* was_synced);
 
+  std::optional<uint64_t> proven_;  // the file itself proves its frames durable up to this one; empty until needed
   std::unique_ptr<SalvagedFile> reader_;
 };
 

@@ -111,6 +111,7 @@ JournalWriter::Outcome JournalWriter::WriteFrame(FrameBuilder& frame, uint64_t r
     return {CHR_E_FATAL, "the journal cannot be written"};
   }
   position_ += bytes;
+  stated_sequence_ = durable_sequence_;
   written_bytes_ += bytes;
   should_settle_.store(
       IsWorthSettling(store_.options(), std::min(file_.size, written_bytes_ - settled_bytes_), file_.groups.size()));
@@ -127,6 +128,17 @@ void JournalWriter::Settled() {
 }
 
 FlushMark::Frame JournalWriter::durable() const { return {{store_.run(), lane_}, durable_sequence_}; }
+
+// The receipt is not synced, and costs no write of its own if the next frame comes soon. It is a whole block, so that
+// the file system need not read the rest.
+void JournalWriter::WriteReceipt() {
+  if (CHRONIK_MUTANT(commit_without_a_receipt)) return;
+  if (stated_sequence_ == durable_sequence_ || position_ + kFrameAlign > file_.ready) return;
+  stated_sequence_ = durable_sequence_;
+  const std::string receipt = EncodeReceipt(file_.header.file_id, durable_sequence_);
+  const int error = file_.file->WriteAt(position_, receipt.data(), receipt.size());
+  if (error != 0 && !IsFull(error)) store_.SetFatal("writing " + file_.path + ": " + std::strerror(error));
+}
 
 bool JournalWriter::IsSyncDue() const {
   return unsynced_ && store_.host().NowNs() - synced_at_ns_ >= store_.options().sync_interval_ns;

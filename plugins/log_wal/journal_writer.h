@@ -53,6 +53,8 @@ class JournalWriter {
   void SyncInBackground();
   bool unsynced() const { return unsynced_; }
   FlushMark::Frame durable() const;
+  // Tells a later start that what was synced so far is not torn. The payloads of those frames must be durable too.
+  void WriteReceipt();
 
  private:
   struct BackgroundSync {
@@ -80,6 +82,7 @@ class JournalWriter {
   uint64_t durable_sequence_ = 0;
   bool unsynced_ = false;
   uint64_t synced_at_ns_ = 0;
+  uint64_t stated_sequence_ = 0;  // the file says that the frames up to this one are durable
   BackgroundSync background_sync_;
 };
 

@@ -99,6 +99,7 @@ Lane::Outcome Lane::Commit(std::vector<Operation>& round) {
   if (!store_.fatal()) outcome = Write(round, bulk);
   bulk.AwaitSyncs();
   if (outcome.status >= 0 && store_.fatal()) outcome = {CHR_E_FATAL, "the journal or a segment cannot be synced"};
+  if (!store_.fatal()) journal_.WriteReceipt();
   ApplyRound(round, outcome.status);
   bulk.Finish();
   return outcome;

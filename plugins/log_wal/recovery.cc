@@ -92,7 +92,7 @@ Failure Recovery::ReadFile(const std::string& name, const std::vector<std::strin
     }
     return {};
   };
-  // A later run has checked the last frame already, and may have changed the segments since.
+  // A later run has checked the last frames already, and may have changed the segments since.
   const auto later = std::ranges::lower_bound(names, JournalFileName({.run = next.run + 1}));
   const bool is_newest_run = later == names.end() || !later->starts_with("j-");
   const auto check = [&](const std::vector<Record>& records, bool* is_torn) {
@@ -115,8 +115,8 @@ Failure Recovery::CheckChains() {
     const FoundJournal& found = files_[i];
     const FileHeader& header = found.file.header;
     const std::string where = found.Place(found.end);
-    if (found.later_frames && !CHRONIK_MUTANT(damage_cut_like_a_torn_tail))
-      return Corrupt(where + ": a frame is damaged, and frames after it were written once it was synced");
+    if (found.lacks_synced_frame && !CHRONIK_MUTANT(damage_cut_like_a_torn_tail))
+      return Corrupt(where + ": a frame is damaged, and what follows it was written once it was synced");
     if (i + 1 == files_.size()) continue;
     const FoundJournal& next = files_[i + 1];
     if (next.file.header.run != header.run || next.file.header.lane != header.lane) continue;

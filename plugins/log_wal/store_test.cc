@@ -214,6 +214,7 @@ TEST_F(StoreTest, OldFramesBehindTheLastOneOfARecycledFileAreNotTakenForLaterOne
   Append(1, 1);
   disk_->Disconnect();  // a clean stop would tell that the last frame was whole
   rig_.reset();
+  RemoveReceipt();
   const std::string path = Journal().back();
   const std::string content = disk_->Content(path);
   const auto id_at = [&](uint64_t at) { return content.substr(at, 8); };

@@ -59,14 +59,14 @@ bool LeadsWithFastMajority(World& world, size_t slot) {
   });
 }
 
-// In the middle of a sector, where no torn write could have left it.
-void FlipBitInJournals(World& world, size_t slot, const std::string& value) {
+// One bit in the middle of a sector, or so many that it could be a torn write.
+void DamageInJournals(World& world, size_t slot, const std::string& value, size_t bits) {
   chronik_log_wal::FaultyDisk& disk = world.cluster.disk(slot).inner();
   for (const std::string& path : disk.Files("/journal/j-")) {
     size_t at = disk.Content(path).find(value);
     if (at == std::string::npos) continue;
     while (at % 64 != 32) ++at;
-    disk.FlipBit(path, at);
+    for (size_t bit = 0; bit < bits; ++bit) disk.FlipBit(path, at + bit);
   }
 }
 
@@ -144,7 +144,7 @@ void ShortStall(World& world, Traffic& /*traffic*/) {
   }
 }
 
-// Two replicas have acknowledged a record. One comes back with a flipped bit in it, and meets the third, which lacks
+// Two replicas have acknowledged a record. One comes back with damage in it, and meets the third, which lacks
 // it.
 void DamagedCommit(World& world, Traffic& /*traffic*/) {
   using Cluster = brokers::Cluster;
@@ -158,8 +158,10 @@ void DamagedCommit(World& world, Traffic& /*traffic*/) {
   const std::string value = "<" + std::string(world.random().OneIn(2) ? 100 : 3000, 'v') + ">";
   world.cluster.Kill(lagging, Cluster::Loss::kProcess, Cluster::kUntilStarted);
   const bool acked = topic.Write(leader, "key", value);
-  for (const size_t slot : {leader, damaged}) world.cluster.Kill(slot, Cluster::Loss::kProcess, Cluster::kUntilStarted);
-  if (acked) FlipBitInJournals(world, damaged, value);
+  const bool loses_power = world.random().OneIn(2);  // and perhaps the journal's receipt
+  world.cluster.Kill(leader, Cluster::Loss::kProcess, Cluster::kUntilStarted);
+  world.cluster.Kill(damaged, loses_power ? Cluster::Loss::kPower : Cluster::Loss::kProcess, Cluster::kUntilStarted);
+  if (acked) DamageInJournals(world, damaged, value, loses_power ? 1 : 20);
   for (const size_t slot : {damaged, lagging}) world.cluster.StartLater(slot, 1ms);
   world.client.Sleep(4s);
   world.cluster.StartLater(leader, 1ms);
