@@ -12,7 +12,8 @@ chronik_plugin(log_wal SOURCES plugin.cc LIBS log_wal_core)
 
 if(CHRONIK_TESTS)
   chronik_library(log_wal_rig SOURCES faulty_file_system.cc store_rig.cc PUBLIC log_wal_core)
-  chronik_test(log_wal_bulk_test SOURCES bulk_test.cc early_references_test.cc read_cache_test.cc LIBS log_wal_rig)
+  chronik_test(log_wal_bulk_test SOURCES bulk_test.cc deferred_sync_test.cc early_references_test.cc read_cache_test.cc
+    LIBS log_wal_rig)
   chronik_test(log_wal_crash_test SOURCES crash_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_damage_test SOURCES damage_test.cc damaged_files_test.cc frame_salvage_test.cc
     misplaced_record_test.cc LIBS log_wal_rig)

@@ -21,7 +21,8 @@ constexpr int kTailPiecesMax = 8;
 
 }  // namespace
 
-BulkWriter::BulkWriter(Store& store, std::vector<Lane::Operation>& round) : store_(store) {
+BulkWriter::BulkWriter(Store& store, JournalWriter& journal, std::vector<Lane::Operation>& round)
+    : store_(store), journal_(journal) {
   const Options& options = store.options();
   if (!options.sync_always || store.journal_version() < kReferenceFormatVersion) return;
   uint64_t bytes = 0;
@@ -57,6 +58,10 @@ bool BulkWriter::ExtendsLog(const Run& run) {
          run.operations.front()->record.entries.front().meta.index == run.group->state.last_index + 1;
 }
 
+bool BulkWriter::DefersSync(const Run& run) {
+  return std::ranges::all_of(run.operations, &Lane::Operation::defers_sync);
+}
+
 // All groups are written before any is synced, so that a filesystem with a journal commits once for all of them.
 void BulkWriter::Write(bool allows_early) {
   for (Run& run : runs_) {
@@ -67,7 +72,12 @@ void BulkWriter::Write(bool allows_early) {
   const bool early =
       allows_early && std::ranges::all_of(written, [](const Run& run) { return !run.ended && NeedsOnlyLogSync(run); });
   for (Run& run : written) {
-    StartSyncs(run);
+    if (early && DefersSync(run) && !run.appender->SyncsRows()) {
+      if (!CHRONIK_MUTANT(deferred_payload_never_synced))
+        journal_.AddPayloadFile(run.segment->path + ".log", run.appender->log());
+    } else {
+      StartSyncs(run);
+    }
     if (early) MarkEarly(run);
   }
   if (!early) AwaitSyncs();
@@ -104,7 +114,7 @@ bool BulkWriter::Lock(Run& run) {
 
 bool BulkWriter::BypassesCache(const Run& run) const {
   if (store_.options().bulk_io != BulkIo::kAuto) return store_.options().bulk_io == BulkIo::kDirect;
-  if (!run.operations.back()->follower) return false;
+  if (!run.operations.back()->follower || DefersSync(run)) return false;  // a direct write waits for the disk
   // Readers only raise it, so it cannot fall below what was loaded.
   const uint64_t left = run.group->bytes_to_cache.load();
   run.group->bytes_to_cache.fetch_sub(std::min(left, run.bytes));

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes the large appends of one round to their segments, so that the round's frame only refers to them. All their
 // syncs run at once. If every append continues a sequence of references, they also overlap with the frame's sync, and a
-// start checks the payloads (early_references.h). Otherwise they end before the frame is written.
+// start checks the payloads (early_references.h). Otherwise they end before the frame is written. Early references
+// that defer their sync leave it to the journal's next one.
 //
 // A group that cannot be written this way now, for example on a full disk, goes through the journal.
 #pragma once
@@ -23,7 +24,7 @@ class Store;
 class BulkWriter {
  public:
   // Selects the appends. The round outlives this object.
-  BulkWriter(Store& store, std::vector<Lane::Operation>& round);
+  BulkWriter(Store& store, JournalWriter& journal, std::vector<Lane::Operation>& round);
 
   bool empty() const { return runs_.empty(); }
   // Sets `segment` and `location` of the operations that go by reference. A failed write or sync is fatal.
@@ -49,6 +50,7 @@ class BulkWriter {
 
   static void Offer(Run& run, Lane::Operation& operation);
   static bool ExtendsLog(const Run& run);
+  static bool DefersSync(const Run& run);
   bool Lock(Run& run);
   bool BypassesCache(const Run& run) const;
   int WriteRun(Run& run);
@@ -58,6 +60,7 @@ class BulkWriter {
   void GiveUp(Run& run, int error);
 
   Store& store_;
+  JournalWriter& journal_;
   std::vector<Run> runs_;
 };
 

@@ -2,7 +2,8 @@
 // Goal: no crash loses or invents anything. Method: a random workload over several groups and lanes on a disk whose
 // power goes at the n-th write, sync or rename; after the reboot every group must equal the state after some prefix of
 // its operations that includes all completed ones, and the store must go on from there, through further crashes.
-// The tests run with all appends in the journal, with the larger ones by reference, and with early references.
+// The tests run with all appends in the journal, with the larger ones by reference, with early references, and with
+// most syncs deferred.
 // CHRONIK_CRASH_SCALE multiplies the cuts, CHRONIK_CRASH_SEED is added to every seed, and
 // CHRONIK_CRASH_KEEP=<directory> gets the files as a failed start found them.
 #include <gtest/gtest.h>
@@ -10,6 +11,7 @@
 #include <filesystem>
 #include <fstream>
 #include <random>
+#include <set>
 
 #include "plugins/log_wal/store_rig.h"
 
@@ -21,8 +23,8 @@ constexpr uint32_t kLanes = 3;
 
 class Workload {
  public:
-  Workload(std::shared_ptr<FaultyDisk> disk, uint32_t seed, Options options)
-      : disk_(std::move(disk)), random_(seed), options_(std::move(options)) {}
+  Workload(std::shared_ptr<FaultyDisk> disk, uint32_t seed, Options options, bool defers = false)
+      : disk_(std::move(disk)), random_(seed), options_(std::move(options)), defers_(defers) {}
 
   // Starts the store, checks it against what earlier rounds did, and does `steps` more operations or as many as the
   // disk lets. A sync fails after `sync_fails_after` of them.
@@ -42,7 +44,7 @@ class Workload {
     disk_->Reboot();
   }
   void Orderly() {
-    if (rig_) NoteCompleted(options_.sync_always);
+    if (rig_) NoteCompleted(false);
     rig_->Stop();  // a lane may complete more here: that only makes the check weaker
     rig_.reset();
   }
@@ -58,6 +60,7 @@ class Workload {
 
   void StartAndVerify() {
     rig_ = std::make_unique<StoreRig>(disk_, options_);
+    deferred_.clear();
     const Failure started = rig_->Start();
     if (disk_->crashed()) return;
     ASSERT_TRUE(started.ok()) << started.message;
@@ -74,12 +77,13 @@ class Workload {
     }
   }
 
-  // `durable`: what has completed until now has to survive.
-  void NoteCompleted(bool durable) {
+  // `synced`: all that has completed until now has to survive, whatever the sync policy.
+  void NoteCompleted(bool synced) {
     for (auto& [id, history] : histories_) {
       for (size_t i = history.completed; i < history.tags.size(); ++i) {
         const auto status = rig_->Completed(history.tags[i]);
         if (!status) break;
+        const bool durable = synced || (options_.sync_always && !deferred_.contains(history.tags[i]));
         if (*status == CHR_OK && durable) history.completed = i + 1;
       }
     }
@@ -135,6 +139,10 @@ class Workload {
     LogImage state = histories_[id].states.back();
     const uint64_t dice = Random(100);
     if (dice < 4 && options_.cluster_version > 1) return Rewrite(id, state);
+    if (defers_ && dice < 30) {
+      for (int i = 0; i < 4; ++i) Append(id, histories_[id].states.back(), false);
+      return;
+    }
     if (dice < 62) return Append(id, state, false);
     if (dice < 72) return Append(id, state, true);
     if (dice < 80) {
@@ -172,7 +180,13 @@ class Workload {
       if (Random(4) == 0) added.clear();
     }
     state.Append(added);
-    Push(id, rig_->Append(id, added, with_state ? &hard_state : nullptr), state);
+    const bool defers = defers_ && !replace && !with_state && Random(8) != 0;
+    rig_->SetHints(defers ? CHR_LOG_DEFER_SYNC : 0);
+    const uint64_t tag = rig_->Append(id, added, with_state ? &hard_state : nullptr);
+    rig_->SetHints(0);
+    if (defers) deferred_.insert(tag);
+    Push(id, tag, state);
+    if (defers && tag != 0) (void)rig_->Wait(tag);  // or its round would have an operation that syncs
   }
 
   // The payload stays the same, so the model need not know which generation survives. An append runs beside it.
@@ -185,7 +199,7 @@ class Workload {
   // A barrier makes everything before it durable, under every sync policy.
   void Settle() {
     const bool held = rig_->WaitAll();
-    NoteCompleted(options_.sync_always || held);
+    NoteCompleted(held);
   }
 
   void Reopen(uint64_t id, bool destroy) {
@@ -204,6 +218,8 @@ class Workload {
   const std::shared_ptr<FaultyDisk> disk_;
   std::mt19937 random_;
   const Options options_;
+  const bool defers_;
+  std::set<uint64_t> deferred_;  // tags
   std::unique_ptr<StoreRig> rig_;
   std::map<uint64_t, History> histories_;
   std::map<std::string, std::string> found_;  // the files before the last start
@@ -216,15 +232,18 @@ uint64_t FromEnvironment(const char* name, uint64_t fallback) {
 uint64_t Scale() { return FromEnvironment("CHRONIK_CRASH_SCALE", 1); }
 uint32_t Seed(uint64_t n) { return static_cast<uint32_t>(FromEnvironment("CHRONIK_CRASH_SEED", 0) + n); }
 
-enum class Appends : uint8_t { kInTheJournal, kByReference, kByEarlyReference };
+enum class Appends : uint8_t { kInTheJournal, kByReference, kByEarlyReference, kDeferred };
 
 Options OptionsOf(Appends appends) {
   if (appends == Appends::kInTheJournal) return SmallOptions();
-  return appends == Appends::kByReference ? BulkOptions() : EarlyOptions();
+  Options options = appends == Appends::kByReference ? BulkOptions() : EarlyOptions();
+  options.sync_interval_ns = 300'000;
+  return options;
 }
 
 std::string NameOf(const testing::TestParamInfo<Appends>& appends) {
   if (appends.param == Appends::kInTheJournal) return "InTheJournal";
+  if (appends.param == Appends::kDeferred) return "Deferred";
   return appends.param == Appends::kByReference ? "ByReference" : "ByEarlyReference";
 }
 
@@ -239,7 +258,8 @@ Options OptionsOf(uint32_t seed, Appends appends) {
 class CrashTest : public testing::TestWithParam<Appends> {};
 
 INSTANTIATE_TEST_SUITE_P(Appends, CrashTest,
-                         testing::Values(Appends::kInTheJournal, Appends::kByReference, Appends::kByEarlyReference),
+                         testing::Values(Appends::kInTheJournal, Appends::kByReference, Appends::kByEarlyReference,
+                                         Appends::kDeferred),
                          NameOf);
 
 TEST_P(CrashTest, EveryOperationOfTheDiskMayBeItsLast) {
@@ -248,7 +268,7 @@ TEST_P(CrashTest, EveryOperationOfTheDiskMayBeItsLast) {
   for (uint64_t cut = 1; cut <= 400 * Scale(); ++cut) {
     SCOPED_TRACE("cut at operation " + std::to_string(cut));
     auto disk = std::make_shared<FaultyDisk>(Seed(cut));
-    Workload workload(disk, Seed(7), OptionsOf(GetParam()));
+    Workload workload(disk, Seed(7), OptionsOf(GetParam()), GetParam() == Appends::kDeferred);
     ASSERT_NO_FATAL_FAILURE(workload.Round(kSteps));
     workload.Orderly();
     disk->CrashAfter(cut);
@@ -264,7 +284,7 @@ TEST_P(CrashTest, ManyCrashesInARowLeaveTheLogIntact) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937 random(seed);
     auto disk = std::make_shared<FaultyDisk>(seed);
-    Workload workload(disk, seed, OptionsOf(seed, GetParam()));
+    Workload workload(disk, seed, OptionsOf(seed, GetParam()), GetParam() == Appends::kDeferred);
     for (int life = 0; life < 8; ++life) {
       disk->CrashAfter(1 + random() % 600);
       ASSERT_NO_FATAL_FAILURE(workload.Round(150)) << "life " << life;
@@ -301,7 +321,7 @@ TEST_P(CrashTest, AFailedSyncARestartAndAPowerCutLeaveTheLogIntact) {
       options.sync_always = always;
       options.sync_interval_ns = 300'000;
       auto disk = std::make_shared<FaultyDisk>(seed);
-      Workload workload(disk, seed, options);
+      Workload workload(disk, seed, options, GetParam() == Appends::kDeferred);
       for (int life = 0; life < 4; ++life) {
         ASSERT_NO_FATAL_FAILURE(workload.Round(60, static_cast<int>(random() % 50))) << "life " << life;
         workload.Orderly();

@@ -90,6 +90,7 @@ class Group {
     int64_t next_offset = 0;
     bool exists = false;
   } submitted;
+  std::atomic<bool> has_deferred{false};  // a sync, in this run
   std::atomic<uint32_t> in_flight{0};
   uint64_t last_round = 0;          // the committing thread only: the round that took its last operation
   std::atomic<bool> failed{false};  // an operation failed; those behind it are cancelled until none is in flight

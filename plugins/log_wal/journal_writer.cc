@@ -2,6 +2,7 @@
 #include "plugins/log_wal/journal_writer.h"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <utility>
@@ -16,14 +17,18 @@ namespace {
 constexpr uint64_t kGrowBytes = 256ull << 10;    // of a file that was not prepared, at a time
 constexpr uint64_t kBulkGrowBytes = 4ull << 20;  // of one that large frames are written to
 constexpr uint64_t kReserveBytesMax = 1ull << 20;
+constexpr uint64_t kPollNsMin = 1'000'000;
+
+// The kernel may have dropped the pages of a failed sync and marked them clean: trying again would lie.
+int SyncFile(Store& store, File& file, const std::string& path) {
+  const int error = file.SyncData();
+  if (error != 0) store.SetFatal("fdatasync of " + path + ": " + std::strerror(error));
+  return error;
+}
 
 int SyncJournal(Store& store, File& file, const std::string& path) {
   const uint64_t start = store.host().NowNs();
-  if (const int error = file.SyncData()) {
-    // The kernel may have dropped the pages and marked them clean: trying again would lie.
-    store.SetFatal("fdatasync of " + path + ": " + std::strerror(error));
-    return error;
-  }
+  if (const int error = SyncFile(store, file, path)) return error;
   store.NoteSync(store.host().NowNs() - start);
   return 0;
 }
@@ -144,29 +149,60 @@ bool JournalWriter::IsSyncDue() const {
   return unsynced_ && store_.host().NowNs() - synced_at_ns_ >= store_.options().sync_interval_ns;
 }
 
+// A sync that is overdue waits for a slow one, which is looked at once an interval.
+uint64_t JournalWriter::NsUntilNextSync() const {
+  const uint64_t interval = store_.options().sync_interval_ns;
+  const uint64_t passed = store_.host().NowNs() - synced_at_ns_;
+  if (passed < interval) return interval - passed;
+  return background_sync_.tickets.empty() ? 0 : std::max(interval, kPollNsMin);
+}
+
 // Linux reports an error to only one of two syncs that overlap, so both must succeed.
 int JournalWriter::Sync() {
-  const int own = SyncJournal(store_, *file_.file, file_.path);
-  const int other = AwaitBackgroundSync();
+  const Tickets payloads = StartPayloadSyncs();
+  const std::array errors{SyncJournal(store_, *file_.file, file_.path), Await(payloads), AwaitBackgroundSync()};
   synced_at_ns_ = store_.host().NowNs();
-  if (own != 0 || other != 0) return own != 0 ? own : other;
+  if (const int error = std::ranges::max(errors)) return error;
   unsynced_ = false;
   durable_sequence_ = frame_sequence_ - 1;
   return 0;
 }
 
-// The lane waits only if the previous sync is still running after a whole interval, which bounds what can be lost.
 void JournalWriter::SyncInBackground() {
-  if (AwaitBackgroundSync() != 0 || !unsynced_) return;
+  if (LetsBackgroundSyncRun() || AwaitBackgroundSync() != 0 || !unsynced_) return;
   synced_at_ns_ = store_.host().NowNs();
   auto sync = [&store = store_, file = file_.file, path = file_.path] { return SyncJournal(store, *file, path); };
-  background_sync_ = {store_.sync_threads().Start(std::move(sync)), frame_sequence_ - 1};
+  background_sync_ = {StartPayloadSyncs(), frame_sequence_ - 1};
+  background_sync_.tickets.push_back(store_.sync_threads().Start(std::move(sync)));
+}
+
+JournalWriter::Tickets JournalWriter::StartPayloadSyncs() {
+  Tickets tickets;
+  for (const auto& entry : std::exchange(payload_files_, {})) {
+    auto sync = [&store = store_, entry] { return SyncFile(store, *entry.second, entry.first); };
+    tickets.push_back(store_.sync_threads().Start(std::move(sync)));
+  }
+  return tickets;
+}
+
+int JournalWriter::Await(const Tickets& tickets) {
+  int error = 0;
+  for (const SyncThreads::Ticket& ticket : tickets) error = std::max(error, store_.sync_threads().Await(ticket));
+  return error;
+}
+
+// A lane that waits for the previous sync bounds what can be lost. With sync = "interval" that bound is the interval.
+// Deferred appends have replicas, and so need not notice a disk that is merely slow.
+bool JournalWriter::LetsBackgroundSyncRun() const {
+  const auto has_ended = [this](const SyncThreads::Ticket& ticket) { return store_.sync_threads().HasEnded(ticket); };
+  return store_.options().sync_always && !std::ranges::all_of(background_sync_.tickets, has_ended) &&
+         store_.host().NowNs() - synced_at_ns_ < store_.options().slow_sync_ns_max;
 }
 
 int JournalWriter::AwaitBackgroundSync() {
-  const auto [ticket, sequence] = std::exchange(background_sync_, {});
-  if (!ticket) return 0;
-  if (const int error = store_.sync_threads().Await(ticket)) return error;
+  const auto [tickets, sequence] = std::exchange(background_sync_, {});
+  if (tickets.empty()) return 0;
+  if (const int error = Await(tickets)) return error;
   durable_sequence_ = sequence;
   unsynced_ = sequence < frame_sequence_ - 1;
   return 0;

@@ -6,8 +6,10 @@
 
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "plugins/log_wal/flush_mark.h"
 #include "plugins/log_wal/journal_file.h"
@@ -47,9 +49,14 @@ class JournalWriter {
   bool should_settle() const { return should_settle_.load(); }
   void Settled();
 
+  // The next frame refers to unsynced payloads in this segment. They are synced together with the journal.
+  void AddPayloadFile(const std::string& path, FilePtr file) { payload_files_.try_emplace(path, std::move(file)); }
+  bool has_unsynced_payloads() const { return !payload_files_.empty() || background_sync_.tickets.size() > 1; }
+
   // A failed sync is fatal. Sync returns its errno.
   int Sync();
   bool IsSyncDue() const;  // by sync_interval
+  uint64_t NsUntilNextSync() const;
   void SyncInBackground();
   bool unsynced() const { return unsynced_; }
   FlushMark::Frame durable() const;
@@ -57,9 +64,10 @@ class JournalWriter {
   void WriteReceipt();
 
  private:
+  using Tickets = std::vector<SyncThreads::Ticket>;
   struct BackgroundSync {
-    SyncThreads::Ticket ticket;  // null: there is none
-    uint64_t sequence = 0;       // of the last frame that it covers
+    Tickets tickets;        // of the journal and of payload files; empty: there is no sync
+    uint64_t sequence = 0;  // of the last frame that it covers
   };
 
   int MakeRoom(JournalFile* file, uint64_t position, uint64_t frame_bytes, uint64_t reserve);
@@ -67,6 +75,9 @@ class JournalWriter {
   void PrepareNextFile();
   void CollectStates(FrameBuilder* states, std::set<uint64_t>* groups);
   Outcome WriteFileStart(JournalFile* next, FrameBuilder& states, uint64_t start_bytes, uint64_t order);
+  Tickets StartPayloadSyncs();
+  int Await(const Tickets& tickets);
+  bool LetsBackgroundSyncRun() const;
   int AwaitBackgroundSync();
   Outcome Failed(const std::string& what, int error);
 
@@ -82,7 +93,8 @@ class JournalWriter {
   uint64_t durable_sequence_ = 0;
   bool unsynced_ = false;
   uint64_t synced_at_ns_ = 0;
-  uint64_t stated_sequence_ = 0;  // the file says that the frames up to this one are durable
+  uint64_t stated_sequence_ = 0;                  // the file says that the frames up to this one are durable
+  std::map<std::string, FilePtr> payload_files_;  // by path; the first descriptor sees every write-back error
   BackgroundSync background_sync_;
 };
 

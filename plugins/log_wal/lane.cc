@@ -23,6 +23,18 @@ size_t CountBatches(const Lane::Operation& operation) {
 
 bool HasRecordsOfClients(const Lane::Operation& operation) { return operation.client || CountBatches(operation) > 0; }
 
+// An append that only adds may be lost in a power cut, if its sync is deferred or with sync = "interval". Everything
+// else may not: once it is applied the flusher changes or deletes files that only the record accounts for, and a node
+// that forgot its vote could vote twice in a term.
+bool MustSync(const Lane::Operation& operation) {
+  if (!operation.has_record) return true;
+  const std::scoped_lock lock(operation.group->mutex);
+  const auto& said = operation.record.hard_state;
+  const chr_hard_state& known = operation.group->state.hard_state;
+  const bool votes = said && (said->term != known.term || said->vote != known.vote);
+  return votes || !operation.group->OnlyGrowsBy(operation.record);
+}
+
 }  // namespace
 
 Lane::~Lane() { Stop(); }
@@ -93,7 +105,8 @@ void Lane::Run() {
 
 Lane::Outcome Lane::Commit(std::vector<Operation>& round) {
   RenewFile(round);
-  BulkWriter bulk(store_, round);
+  SyncPayloadsBeforeChanges(round);
+  BulkWriter bulk(store_, journal_, round);
   if (!bulk.empty() && PrepareForReferences()) bulk.Write(journal_.file().header.version >= kEarlyFormatVersion);
   Outcome outcome{CHR_E_FATAL, "an earlier write failed for good"};
   if (!store_.fatal()) outcome = Write(round, bulk);
@@ -115,6 +128,13 @@ void Lane::RenewFile(const std::vector<Operation>& round) {
   if (journal_.Rotate(0, journal_.ReserveBytes(), !erases).status >= 0 || !erases) return;
   if (!store_.fatal()) journal_.RetireIntoReserve();  // this file may hold the space that another lane lacks
   store_.eraser().EraseAfter(store_.options().erase_delay_ns, {EraseSchedule::Kind::kJournal});
+}
+
+// A start checks unsynced payloads where their frames name them. So a frame after which files may change must itself
+// prove that those payloads were synced.
+void Lane::SyncPayloadsBeforeChanges(const std::vector<Operation>& round) {
+  if (journal_.has_unsynced_payloads() && !store_.fatal() && std::ranges::any_of(round, MustSync))
+    (void)journal_.Sync();
 }
 
 // False: this round goes through the journal. A reference needs a file whose header has its format version, since an
@@ -148,14 +168,14 @@ void Lane::Settle() {
 
 void Lane::AwaitWork(std::unique_lock<Mutex>& lock) {
   while (queue_.empty() && !stopping_) {
-    // sync = "interval": nothing new came, but what came before still waits for its sync.
-    const bool syncs = journal_.unsynced() && !store_.fatal();
+    // Nothing new came, but what came before may still wait for its sync.
+    const bool syncs = journal_.unsynced() && !store_.fatal() && !(settles_ && should_settle());
     if (!syncs && !should_settle()) {
       wake_.wait(lock);
       continue;
     }
-    const std::chrono::nanoseconds delay(syncs ? store_.options().sync_interval_ns : store_.options().settle_ns);
-    if (!settles_ && wake_.wait_for(lock, delay) != std::cv_status::timeout) continue;
+    const std::chrono::nanoseconds delay(syncs ? journal_.NsUntilNextSync() : store_.options().settle_ns);
+    if ((syncs || !settles_) && wake_.wait_for(lock, delay) != std::cv_status::timeout) continue;
     lock.unlock();
     syncs ? journal_.SyncInBackground() : Settle();
     lock.lock();
@@ -173,7 +193,8 @@ void Lane::Gather(std::unique_lock<Mutex>& lock) {
     wake_.wait_for(lock, wait, [this] { return HasGathered(); });
     gathers_ = false;
     gatherer_.OnWaited(queued_batches_);
-  } else if (crowd_ >= kCrowdMin && inflight_bytes() < store_.options().bulk_frame_bytes) {
+  } else if (crowd_ >= kCrowdMin && !queue_.empty() && !queue_.front().defers_sync &&
+             inflight_bytes() < store_.options().bulk_frame_bytes) {
     // Many shards submit the parts of a request one after another. The first would otherwise get a sync of its own.
     wake_.wait_for(lock, kGatherTime, [this] { return stopping_; });
   }
@@ -271,31 +292,15 @@ chr_status Lane::Prepare(Operation& operation, std::string* message) {
   return damaged ? CHR_E_CORRUPT : CHR_E_IO;
 }
 
-namespace {
-
-// With sync = "interval" an append that only adds may be lost in a power cut. Everything else may not: once it is
-// applied the flusher changes or deletes files that only the record accounts for, and a node that forgot its vote could
-// vote twice in a term.
-bool MustSync(const Lane::Operation& operation) {
-  if (!operation.has_record) return true;
-  const std::scoped_lock lock(operation.group->mutex);
-  const auto& said = operation.record.hard_state;
-  const chr_hard_state& known = operation.group->state.hard_state;
-  const bool votes = said && (said->term != known.term || said->vote != known.vote);
-  return votes || !operation.group->OnlyGrowsBy(operation.record);
-}
-
-}  // namespace
-
 Lane::Outcome Lane::Write(std::vector<Operation>& round, BulkWriter& bulk) {
   FrameBuilder frame;
   uint64_t reserve = 0;
-  bool must_sync = store_.options().sync_always;
+  bool must_sync = false;
   std::string message;
   for (Operation& operation : round) {
     if (operation.has_record) operation.status = Prepare(operation, &message);
     if (operation.status < 0) continue;
-    must_sync = must_sync || MustSync(operation);
+    must_sync = must_sync || (store_.options().sync_always && !operation.defers_sync) || MustSync(operation);
     reserve = std::max(reserve, LeavesFree(operation));
     if (operation.segment) {
       frame.AddReference(operation.record, operation.location);

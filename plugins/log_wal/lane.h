@@ -40,9 +40,10 @@ class Lane {
     // A kState whose state the lane fills in: see Store::Seal. The host does not know of it, so it neither counts as in
     // flight nor cancels anything.
     bool seals = false;
-    bool renews = false;    // the journal file, if it has frames of an earlier JournalPool::epoch
-    bool follower = false;  // CHR_LOG_HINT_FOLLOWER
-    bool client = false;    // CHR_LOG_HINT_CLIENT
+    bool renews = false;       // the journal file, if it has frames of an earlier JournalPool::epoch
+    bool follower = false;     // CHR_LOG_HINT_FOLLOWER
+    bool client = false;       // CHR_LOG_HINT_CLIENT
+    bool defers_sync = false;  // CHR_LOG_DEFER_SYNC
     Record record;
     uint32_t host_lane = 0;  // that gets the completion
     uint64_t tag = 0;
@@ -80,6 +81,7 @@ class Lane {
   void AwaitMemory(const std::vector<Operation>& round);
   Outcome Commit(std::vector<Operation>& round);
   void RenewFile(const std::vector<Operation>& round);
+  void SyncPayloadsBeforeChanges(const std::vector<Operation>& round);
   bool PrepareForReferences();
   Outcome Write(std::vector<Operation>& round, BulkWriter& bulk);
   Outcome AddFrame(FrameBuilder& frame, uint64_t reserve, BulkWriter& bulk);

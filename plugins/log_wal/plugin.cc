@@ -17,6 +17,8 @@ namespace chronik_log_wal {
 namespace {
 
 constexpr uint64_t kBallastBytes = 4 << 20;
+constexpr uint32_t kCapabilities =
+    CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE | CHR_LOG_CAP_HINTS | CHR_LOG_CAP_GAPS | CHR_LOG_CAP_DEFER;
 
 struct Instance {
   explicit Instance(const chr_host* host) : view(host) {}
@@ -73,7 +75,8 @@ const chr_option kOptions[] = {
      "sync_interval. In a cluster a broker that lost power then has to join anew, with its data directory moved aside.",
      0},
     {"sync_interval", "duration", "100ms", "1ms..60s",
-     "With sync = \"interval\": how long written data may wait for fdatasync.", 0},
+     "How long written data may wait for fdatasync, in a topic with durability=replicated or with sync = \"interval\".",
+     0},
     {"max_inflight", "bytes", "64MiB", "1MiB..4GiB", "Bytes a lane takes before it pushes back.", 0},
     {"tail_memory", "bytes", "32MiB", "1MiB..16GiB",
      "Bytes of recent entries kept in memory before they are written to segments ahead of time. At four times as much, "
@@ -156,11 +159,8 @@ void Destroy(void* self) noexcept {
 }
 
 chr_status Caps(void*, chr_log_caps* out) noexcept {
-  const chr_log_caps full{
-      out->struct_size,    CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE | CHR_LOG_CAP_HINTS | CHR_LOG_CAP_GAPS,
-      kEntryBytesMax,      64ull << 20,
-      kCheckpointBytesMax, 1u << 20,
-      kLanesMax,           0};
+  const chr_log_caps full{out->struct_size,    kCapabilities, kEntryBytesMax, 64ull << 20,
+                          kCheckpointBytesMax, 1u << 20,      kLanesMax,      0};
   std::memcpy(out, &full, std::min<size_t>(out->struct_size, sizeof full));
   return CHR_OK;
 }

@@ -7,6 +7,7 @@
 #include <cstring>
 #include <utility>
 
+#include "plugins/log_wal/own_operations.h"
 #include "plugins/log_wal/segment_copier.h"
 #include "plugins/log_wal/store.h"
 
@@ -25,6 +26,8 @@ chr_status StatusOf(int error) {
     default: return IsShortage(error) ? CHR_E_NO_SPACE : CHR_E_IO;
   }
 }
+
+int ErrorOf(chr_status status) { return status >= 0 ? 0 : status == CHR_E_NO_SPACE ? ENOSPC : EIO; }
 
 // Compaction changes what it has read. Whoever replaces an entry that cannot be read repairs it.
 bool IsDamaged(SegmentReader& reader, const EntryMeta& replacement) {
@@ -108,6 +111,19 @@ chr_status Store::Rewrite(chr_log_group* handle, const chr_log_entry* entries, s
   return taken ? CHR_PENDING : CHR_E_NO_MEMORY;
 }
 
+// Compaction drops a value because of a later one, so that one must not be lost afterwards.
+int Store::SyncDeferred(Group& group) {
+  if (!group.has_deferred.load()) return 0;
+  std::unique_lock lock(group.mutex);
+  const uint32_t lane = group.state.lane;
+  lock.unlock();
+  Lane::Operation barrier;
+  barrier.has_record = false;
+  OwnOperations own;
+  own.Submit(*lanes_.Get(lane), std::move(barrier));
+  return ErrorOf(own.Await().front());
+}
+
 // Keeps a replay from taking the entries up to `through` from the journal. It would bring back values whose tombstones
 // the other replicas have dropped since.
 int Store::Seal(const GroupPtr& group, uint64_t through) {
@@ -122,8 +138,7 @@ int Store::Seal(const GroupPtr& group, uint64_t through) {
   Record record;
   record.type = RecordType::kState;
   record.group = group->id;
-  const chr_status status = CommitAndWait(*lanes_.Get(lane), group, std::move(record), true);
-  return status >= 0 ? 0 : status == CHR_E_NO_SPACE ? ENOSPC : EIO;
+  return ErrorOf(CommitAndWait(*lanes_.Get(lane), group, std::move(record), true));
 }
 
 // Everything up to entry `through` lies in segments that do not grow, now or when what follows them is dropped: a copy
@@ -157,6 +172,7 @@ int Store::RewriteEntries(const GroupPtr& group, std::vector<Entry>& entries) {
   const std::scoped_lock copy_lock(group->rewriting.mutex);
   for (Entry& entry : entries) entry.meta.crc = Crc32c(entry.payload.data(), entry.payload.size());
   if (const int error = Seal(group, entries.back().meta.index)) return error;
+  if (const int error = SyncDeferred(*group)) return error;
   std::vector<SegmentPtr> closed;
   int error = CloseSegments(group, entries.back().meta.index, &closed);
   if (error == 0) {

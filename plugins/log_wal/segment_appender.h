@@ -29,6 +29,7 @@ class SegmentAppender {
   int SyncRows();
   bool SyncsRows() const { return syncs_rows_ || !grown_.held_open; }  // false: SyncRows does nothing
 
+  const FilePtr& log() const { return log_; }
   uint64_t log_bytes() const { return grown_.log_bytes; }
 
  private:

@@ -62,11 +62,12 @@ struct Options {
   size_t sync_threads = 32;                                       // at most
   bool sync_always = true;
   uint64_t sync_interval_ns = 0;
-  uint64_t flush_retry_ns = 1'000'000'000;   // after a full disk
-  uint64_t erase_delay_ns = 60'000'000'000;  // the minimum of chr_log_policy.erase_ms
-  uint64_t headroom_bytes = 16ull << 20;     // see Store::LacksHeadroom
-  uint64_t ballast_bytes = 0;                // see Ballast
-  uint64_t file_id_seed = 0;                 // 0: random
+  uint64_t slow_sync_ns_max = 2'000'000'000;  // deferred appends wait for a background sync that takes longer
+  uint64_t flush_retry_ns = 1'000'000'000;    // after a full disk
+  uint64_t erase_delay_ns = 60'000'000'000;   // the minimum of chr_log_policy.erase_ms
+  uint64_t headroom_bytes = 16ull << 20;      // see Store::LacksHeadroom
+  uint64_t ballast_bytes = 0;                 // see Ballast
+  uint64_t file_id_seed = 0;                  // 0: random
 };
 
 inline constexpr uint64_t kEntryBytesMax = 256ull << 20;
@@ -205,6 +206,7 @@ class Store {
   int RemoveDeadFiles(const GroupPtr& group);
   int RemoveSegment(const std::string& path);
   int RewriteEntries(const GroupPtr& group, std::vector<Entry>& entries);
+  int SyncDeferred(Group& group);
   int Seal(const GroupPtr& group, uint64_t through);
   int CloseSegments(const GroupPtr& group, uint64_t through, std::vector<SegmentPtr>* closed);
   int RewriteSegment(const GroupPtr& group, const SegmentPtr& old, int64_t next_offset,

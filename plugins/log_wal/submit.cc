@@ -113,6 +113,7 @@ chr_status Store::Submit(uint32_t lane_id, const chr_log_op* ops, size_t count, 
     operation.host_lane = lane_id;
     operation.follower = (op.flags & CHR_LOG_HINT_FOLLOWER) != 0;
     operation.client = (op.flags & CHR_LOG_HINT_CLIENT) != 0;
+    operation.defers_sync = (op.flags & CHR_LOG_DEFER_SYNC) != 0;
     if (op.opcode == CHR_LOG_BARRIER) {
       operation.has_record = false;
       if (const chr_status status = lane->Enqueue(std::move(operation)); status < 0) return status;
@@ -151,6 +152,7 @@ chr_status Store::Submit(uint32_t lane_id, const chr_log_op* ops, size_t count, 
       if (entry.meta.span > 0) SetClusterVersion(kGapClusterVersion);  // a peer has learnt of it first
     }
     operation.bytes += operation.record.blob.size() + kFrameHeaderBytes;
+    if (operation.defers_sync) group.has_deferred.store(true);
     group.in_flight.fetch_add(1);
     if (const chr_status status = lane->Enqueue(std::move(operation)); status < 0) {
       group.in_flight.fetch_sub(1);

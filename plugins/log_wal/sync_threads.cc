@@ -27,6 +27,11 @@ int SyncThreads::Await(const Ticket& ticket) {
   return *ticket->error;
 }
 
+bool SyncThreads::HasEnded(const Ticket& ticket) {
+  const std::scoped_lock lock(mutex_);
+  return ticket->error.has_value();
+}
+
 void SyncThreads::Stop() {
   {
     const std::scoped_lock lock(mutex_);

@@ -31,6 +31,7 @@ class SyncThreads {
   Ticket Start(std::function<int()> sync);
   // Returns that errno. Runs the sync itself if no thread has begun it.
   int Await(const Ticket& ticket);
+  bool HasEnded(const Ticket& ticket);
   // Finishes what was started. Start must not be called afterwards.
   void Stop();
 

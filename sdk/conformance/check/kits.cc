@@ -138,7 +138,7 @@ Kit LogStoreKit() {
            {"RewriteOf", "LS-30 LS-31"},
            {"Space", "LS-41 LS-42 LS-43"},
            {"Stop", "PLG-8"},
-           {"Sync", "LS-16"},
+           {"Sync", "LS-16 LS-44"},
            {"SyncFailure", "LS-21 GEN-14"},
            {"Truncate", "LS-12 LS-13 LS-15"}}};
 }

@@ -163,6 +163,7 @@ std::string BrokerFeatures(const Instance& store) {
       {store.table().disk_bytes != nullptr, "partition sizes as they are on disk (disk_bytes)"},
       {store.table().locate != nullptr, "sending to consumers with sendfile (locate)"},
       {(store.caps().flags & CHR_LOG_CAP_HINTS) != 0, "hints on what to cache (CHR_LOG_CAP_HINTS)"},
+      {(store.caps().flags & CHR_LOG_CAP_DEFER) != 0, "topics with durability=replicated (CHR_LOG_CAP_DEFER)"},
       {store.table().set_cluster_version != nullptr, "new formats that wait for an upgrade (set_cluster_version)"}};
   std::string text = "gets  replication, transactions, retention, the archive and tiering\n";
   for (const auto& [present, feature] : features) text += std::string(present ? "gets  " : "lacks ") + feature + "\n";

@@ -43,6 +43,7 @@ struct Op {
   int64_t offset = 0;
   std::string blob;
   uint32_t pieces = 1;
+  uint32_t flags = 0;
 };
 
 struct ReadAnswer {

@@ -39,6 +39,7 @@ class SubmitArrays {
     }
     chr_log_op& out = ops_[at];
     out.opcode = op.opcode;
+    out.flags = op.flags;
     out.group = group;
     out.tag = tag;
     out.entries = entries_[at].data();

@@ -103,6 +103,36 @@ TEST(Sync, ComesBeforeTheCompletion) {
   }
 }
 
+TEST(Sync, OfADeferredAppendComesBeforeWhatReliesOnIt) {
+  Instance store;
+  if ((store.caps().flags & CHR_LOG_CAP_DEFER) == 0) GTEST_SKIP() << "the store defers no sync";
+  ASSERT_NE(store.caps().flags & CHR_LOG_CAP_HINTS, 0U) << "LS-44";
+  const Group group = store.Open(5);
+  ModelLog log;
+  const auto append = [&](uint32_t flags) {
+    Op op = AppendOp(log, log.last_index() + 1, 3, 100, 1);
+    op.flags = flags;
+    log.Apply(op);
+    return store.Run(group, op).status;
+  };
+  ASSERT_EQ(append(0), CHR_OK);
+  if (g_synced == 0 || MaySyncOtherwise()) GTEST_SKIP() << "unchecked: the store syncs by other means, or not at all";
+  const auto stop = [&] {
+    store.Stop();
+    return CHR_OK;
+  };
+  const std::vector<std::pair<std::string, std::function<chr_status()>>> successors = {
+      {"an append without the flag", [&] { return append(0); }},
+      {"a barrier", [&] { return store.Barrier(group.lane).status; }},
+      {"stop", stop}};
+  for (const auto& [name, run] : successors) {
+    const uint64_t submitted = ++g_clock;
+    ASSERT_EQ(append(CHR_LOG_DEFER_SYNC), CHR_OK);
+    ASSERT_EQ(run(), CHR_OK) << name;
+    EXPECT_GE(g_synced, submitted) << "LS-44: " << name << " completed without a sync";
+  }
+}
+
 }  // namespace
 }  // namespace chronik_conformance
 
