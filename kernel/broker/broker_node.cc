@@ -89,6 +89,7 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
   Parts& p = *parts_;
   p.environment.findings = [&p, of_process = std::move(p.environment.findings)] {
     std::vector<model::Finding> all = of_process ? of_process() : std::vector<model::Finding>();
+    std::ranges::move(p.controller.floors().findings(), std::back_inserter(all));
     for (const auto& service : p.services) std::ranges::move(service->Findings(), std::back_inserter(all));
     return all;
   };
@@ -99,6 +100,9 @@ BrokerNode::BrokerNode(model::Settings settings, Environment environment, Transa
       std::make_shared<partition::CleanerMemory>(p.settings.cleaner_memory_bytes, p.shards.size());
   for (const auto& shard : p.shards) {
     if (p.settings.clustered()) JoinToCluster(*shard, p.controller, p.forwarder);
+    shard->request_floor = [&p](GroupId group, const raft::Doubt& doubt) {
+      p.home.Post([&p, group, doubt] { p.controller.floors().Request(group, doubt); });
+    };
     p.managers.push_back(std::make_unique<partition::PartitionManager>(
         *shard, partition::PartitionManager::Dependencies{
                     .settings = p.settings,

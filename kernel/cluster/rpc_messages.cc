@@ -169,6 +169,9 @@ void Read(WireReader& in, LogReportsRequest& message) {
   TakeIds(in, message.groups);
 }
 
+// Older releases take any value but 0 for a voter.
+constexpr uint8_t kVotesBelowFloor = 2;
+
 void Write(WireWriter& out, const LogReportsResponse& message) {
   out.Put(message.run);
   out.PutVarint(message.reports.size());
@@ -179,7 +182,7 @@ void Write(WireWriter& out, const LogReportsResponse& message) {
       out.PutVarint(entry.index.value);
       out.PutVarint(entry.term.value);
     }
-    out.Put(static_cast<uint8_t>(report.votes));
+    out.Put(static_cast<uint8_t>(report.votes && report.below_floor ? kVotesBelowFloor : report.votes));
     PutIds(out, report.voters);
   }
 }
@@ -191,7 +194,9 @@ void Read(WireReader& in, LogReportsResponse& message) {
     report.term = Term(TakeAtMost(in, INT32_MAX - 1));
     for (raft::EntryId* entry : {&report.last, &report.acked})
       *entry = {LogIndex(in.TakeVarint()), Term(in.TakeVarint())};
-    report.votes = in.Take<uint8_t>() != 0;
+    const auto standing = in.Take<uint8_t>();
+    report.votes = standing != 0;
+    report.below_floor = standing == kVotesBelowFloor;
     TakeIds(in, report.voters);
   }
 }

@@ -74,6 +74,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   ClientSettings& clients() { return clients_; }
   Upgrades& upgrades() { return upgrades_; }
   StoreService& stores() { return stores_; }
+  FloorExchange& floors() { return floors_; }
   Reporter& reporter() { return reporter_; }
 
  private:

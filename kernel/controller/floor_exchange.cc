@@ -6,6 +6,7 @@
 #include "kernel/base/gather.h"
 #include "kernel/base/log.h"
 #include "kernel/cluster/rpc.h"
+#include "kernel/health/conditions.h"
 #include "kernel/membership/bootstrap.h"
 
 namespace chronik::controller {
@@ -17,6 +18,13 @@ using cluster::LogReportsResponse;
 constexpr std::chrono::milliseconds kFloorInterval{100};
 constexpr std::chrono::seconds kReportTimeout{1};
 constexpr uint32_t kTicksBetweenFloorWarnings = 100;
+constexpr std::chrono::hours kLossShownFor{1};
+
+// An operator has said so, by a failover or by decommissioning a node that is down.
+bool WillNotReturn(const ClusterState& state, NodeId node) {
+  const metadata::Broker* const broker = state.image->FindBroker(node);
+  return broker != nullptr && (broker->given_up || (broker->leaving && !state.IsAlive(node)));
+}
 
 }  // namespace
 
@@ -35,7 +43,6 @@ FloorExchange::FloorExchange(Context& context, const NodeIdentity& identity, Met
 void FloorExchange::Start() {
   strict_ = context_.settings.strict_restart && context_.settings.clustered() && identity_.life().established;
   if (!strict_) return;
-  run_ = context_.environment.random_seed(kMetaGroup);
   context_.shards.of(kMetaGroup).floors[kMetaGroup];
   held_[kMetaGroup];
   Tick();
@@ -52,6 +59,13 @@ void FloorExchange::HoldPartitions(const metadata::MetadataImage& image) {
     }
   });
   timer_.Start(Duration(0), [this] { Tick(); });
+}
+
+void FloorExchange::Request(GroupId group, const raft::Doubt& doubt) {
+  if (context_.stopping()) return;
+  doubts_[group] = doubt;
+  held_[group];
+  if (!timer_.pending()) timer_.Start(Duration(0), [this] { Tick(); });
 }
 
 // A log that was lost with its disk can win no election, so it must not keep the other logs from winning.
@@ -78,8 +92,7 @@ std::optional<std::vector<NodeId>> FloorExchange::OthersOf(GroupId group, const 
     const metadata::TopicPtr topic = context_.state().image->FindTopic(place->topic);
     const metadata::Partition& partition = topic->partitions[static_cast<size_t>(place->partition.value)];
     if (planner::IsHeldBy(partition, context_.self())) others = partition.Holders();
-    std::erase_if(others,
-                  [&](NodeId node) { return !partition.Votes(node) || context_.state().image->IsGivenUp(node); });
+    std::erase_if(others, [&](NodeId node) { return !partition.Votes(node) || WillNotReturn(context_.state(), node); });
   }
   // Release 0.1.0 cannot report.
   std::erase_if(others, [this](NodeId node) {
@@ -88,18 +101,47 @@ std::optional<std::vector<NodeId>> FloorExchange::OthersOf(GroupId group, const 
   return others;
 }
 
+std::optional<raft::Floor> FloorExchange::FloorOf(GroupId group, const raft::LogReports& reports) const {
+  if (!strict_ && raft::Resolves(reports, doubts_.at(group))) return raft::FloorOf(reports, {});
+  const auto others = OthersOf(group, reports);
+  return others ? raft::FloorOf(reports, *others) : std::nullopt;
+}
+
+void FloorExchange::NotePossibleLoss(GroupId group, const raft::LogReports& reports) {
+  const auto doubt = doubts_.extract(group);
+  const auto place = context_.state().image->FindGroup(group);
+  if (doubt.empty() || !place) return;
+  const metadata::TopicPtr topic = context_.state().image->FindTopic(place->topic);
+  const size_t voters = topic->partitions[static_cast<size_t>(place->partition.value)].Voters().size();
+  if (!raft::MayHaveLostCommitted(reports, doubt.mapped(), voters)) return;
+  const std::string name = topic->name + "-" + std::to_string(place->partition.value);
+  lossy_until_ = context_.executor.Now() + kLossShownFor;
+  if (!lossy_.try_emplace(group, name).second) return;
+  CHRONIK_LOG(kWarn) << "partition " << name
+                     << " has durability=replicated, and a majority of its replicas has crashed. "
+                     << "If they lost power, its newest records may be lost";
+}
+
+std::vector<model::Finding> FloorExchange::findings() const {
+  if (lossy_.empty() || context_.executor.Now() >= lossy_until_) return {};
+  const std::string others = lossy_.size() > 1 ? " and " + std::to_string(lossy_.size() - 1) + " more" : "";
+  return {
+      health::Found("possible_loss", "a crash may have lost the newest records of " + lossy_.begin()->second + others)};
+}
+
 void FloorExchange::Tick() {
   std::map<NodeId, std::vector<GroupId>> requests;
   std::set<NodeId> awaited;
   for (auto held = held_.begin(); held != held_.end();) {
     const auto& [group, reports] = *held;
-    const auto others = OthersOf(group, reports);
-    if (const auto floor = others ? raft::FloorOf(reports, *others) : std::nullopt) {
+    if (const auto floor = FloorOf(group, reports)) {
+      NotePossibleLoss(group, reports);
       Release(group, *floor);
-      released_.insert(held_.extract(held++));
+      auto released = held_.extract(held++);
+      if (strict_) released_.insert(std::move(released));
       continue;
     }
-    for (const NodeId node : others.value_or(std::vector<NodeId>{})) {
+    for (const NodeId node : OthersOf(group, reports).value_or(std::vector<NodeId>{})) {
       if (!reports.contains(node)) awaited.insert(node);
       if (group != kMetaGroup) requests[node].push_back(group);
     }
@@ -116,10 +158,11 @@ void FloorExchange::Tick() {
 }
 
 void FloorExchange::LogWaiting(const std::set<NodeId>& awaited) {
+  const char* const why = strict_
+                              ? R"(cluster.restart_check is "strict". If those are lost, start this node with "stamps")"
+                              : "a crash may have lost their newest records. If those are lost, decommission them";
   CHRONIK_LOG(kWarn) << held_.size() << " replicas take no part until they have heard from nodes "
-                     << membership::ListOf({awaited.begin(), awaited.end()})
-                     << ", because cluster.restart_check is \"strict\". If those are lost, start this node with "
-                        "\"stamps\"";
+                     << membership::ListOf({awaited.begin(), awaited.end()}) << ", because " << why;
 }
 
 // The floor stays on the shard, for a replica that is not open yet.
@@ -134,6 +177,7 @@ void FloorExchange::Release(GroupId group, const raft::Floor& floor) {
 
 void FloorExchange::Ask(NodeId peer, std::vector<GroupId> groups) {
   if (guard_.RevisionOf(peer) == 0 || !asked_.insert(peer).second) return;
+  if (run_ == 0) run_ = context_.environment.random_seed(kMetaGroup);
   cluster::Call<LogReportsResponse>(context_.calls, peer, cluster::Method::kLogReports,
                                     LogReportsRequest{run_, std::move(groups)}, kReportTimeout,
                                     [this, peer](const Result<LogReportsResponse>& response) {
@@ -163,9 +207,9 @@ void FloorExchange::Report(NodeId asker, const std::vector<GroupId>& groups, Cal
     CallOn(shard.executor, context_.executor, std::move(slot), [&shard, groups, asker](auto answer) {
       Reports found;
       for (const GroupId group : groups) {
-        const partition::Partition* const partition = shard.Find(group);
-        const raft::RaftGroup* const raft = partition != nullptr ? partition->replica().raft() : nullptr;
-        if (auto report = raft != nullptr ? raft->ReportTo(asker) : std::nullopt) found[group] = *std::move(report);
+        partition::Partition* const partition = shard.Find(group);
+        auto report = partition != nullptr ? partition->replica().ReportTo(asker) : std::nullopt;
+        if (report) found[group] = *std::move(report);
       }
       answer(std::move(found));
     });

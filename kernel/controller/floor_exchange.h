@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// cluster.restart_check = "strict": after a start, holds each replica back until all other replicas of its group have
-// reported their logs. Every node answers such requests, whatever its own setting. Drives raft/floor.h.
+// After a start, holds replicas back until the other replicas of their groups have reported their logs: those that may
+// have lost unsynced entries, and with cluster.restart_check = "strict" all. Every node answers such requests, whatever
+// its own setting. Drives raft/floor.h.
 #pragma once
 
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "kernel/base/timer.h"
@@ -23,14 +25,21 @@ class FloorExchange {
   void Start();
   // Before the replicas of the first image are opened. Later ones are younger than this process.
   void HoldPartitions(const metadata::MetadataImage& image);
+  // The partition's replica may have lost unsynced entries.
+  void Request(GroupId group, const raft::Doubt& doubt);
   void OnPeerUp(NodeId peer);
   void Stop() { timer_.Cancel(); }
+
+  // The partitions that may have lost acknowledged records, for an hour.
+  std::vector<model::Finding> findings() const;
 
  private:
   using Reports = std::map<GroupId, raft::LogReport>;
 
   void Tick();
   std::optional<std::vector<NodeId>> OthersOf(GroupId group, const raft::LogReports& reports) const;
+  std::optional<raft::Floor> FloorOf(GroupId group, const raft::LogReports& reports) const;
+  void NotePossibleLoss(GroupId group, const raft::LogReports& reports);
   void Release(GroupId group, const raft::Floor& floor);
   void Ask(NodeId peer, std::vector<GroupId> groups);
   void LogWaiting(const std::set<NodeId>& awaited);
@@ -43,7 +52,10 @@ class FloorExchange {
   bool strict_ = false;
   uint64_t run_ = 0;
   std::map<GroupId, raft::LogReports> held_;
-  std::map<GroupId, raft::LogReports> released_;
+  std::map<GroupId, raft::LogReports> released_;  // if `strict_`
+  std::map<GroupId, raft::Doubt> doubts_;         // of held groups
+  std::map<GroupId, std::string> lossy_;          // the names of the partitions in findings()
+  Instant lossy_until_;
   std::map<NodeId, uint64_t> incarnations_;  // of the directories that the reports describe
   std::set<NodeId> asked_;                   // a response is outstanding
   uint32_t ticks_ = 0;

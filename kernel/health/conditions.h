@@ -147,6 +147,10 @@ inline constexpr auto kConditions = std::to_array<Condition>({
      "A transaction has been open for a minute longer than `transactions.max_timeout`. It blocks `read_committed` "
      "consumers, retention and compaction.",
      "Repair `__transaction_state` if it is offline. Otherwise use `chronikctl transaction list` and `abort`."},
+    {"possible_loss", Level::kWarning, "", "ChronikHealthWarning",
+     "Most replicas of a partition with `durability=replicated` have crashed. If they lost power, its newest records "
+     "may be lost.",
+     "The node's log names the partitions. The warning ends after an hour."},
     {"loses_majority", Level::kStop, "", "", "A partition would have no leader until this node is back.",
      "Repair its other replicas, and the connections between them."},
     {"below_min_isr", Level::kStop, "", "", "`acks=all` would be rejected.", "Likewise."},

@@ -17,7 +17,7 @@ struct LaneProgress {
   uint64_t oldest_read = 0;                    // likewise
   uint64_t refusals = 0;                       // of writes
   Error refusal = {};                          // the latest
-  std::optional<Duration> fastest_write = {};  // of the appends since LogStore::TakeProgressOf
+  std::optional<Duration> fastest_write = {};  // of the synced appends since LogStore::TakeProgressOf
 };
 
 }  // namespace chronik::log

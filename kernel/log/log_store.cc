@@ -24,6 +24,22 @@ chr_error NewError() {
   return error;
 }
 
+// Terms fit 32 bits. The upper half of the stored one holds the UnsyncedMark: this bit, and the witness below it.
+constexpr uint64_t kUnsyncedBit = uint64_t{1} << 63;
+
+chr_hard_state ToAbi(const raft::HardState& state) {
+  const uint64_t mark = state.unsynced ? kUnsyncedBit | state.unsynced->witness.value << 32 : 0;
+  return {state.term.value | mark, state.vote.value, state.commit.value};
+}
+
+raft::HardState FromAbi(const chr_hard_state& stored) {
+  raft::HardState state{Term(stored.term), ReplicaId(stored.vote), LogIndex(stored.commit)};
+  if ((stored.term & kUnsyncedBit) == 0) return state;
+  state.term = Term(stored.term & UINT32_MAX);
+  state.unsynced = raft::UnsyncedMark{NodeId((stored.term & ~kUnsyncedBit) >> 32)};
+  return state;
+}
+
 Bounds FromAbi(const chr_log_bounds& b) {
   return Bounds{.previous = {LogIndex(b.first_index - 1), Term(b.prev_term)},
                 .first_index = LogIndex(b.first_index),
@@ -31,7 +47,7 @@ Bounds FromAbi(const chr_log_bounds& b) {
                 .last_term = Term(b.last_term),
                 .first_offset = Offset(b.first_offset),
                 .next_offset = Offset(b.next_offset),
-                .hard_state = {Term(b.hard_state.term), ReplicaId(b.hard_state.vote), LogIndex(b.hard_state.commit)},
+                .hard_state = FromAbi(b.hard_state),
                 .bytes = b.bytes};
 }
 
@@ -398,6 +414,7 @@ bool LogStore::SubmitHead(Lane& l) {
     const auto is_awaited = [](const Entry& entry) { return IsClientState(entry.meta.kind); };
     if ((caps_.flags & CHR_LOG_CAP_HINTS) != 0 && std::ranges::any_of(op.append.entries, is_awaited))
       abi.flags |= CHR_LOG_HINT_CLIENT;
+    if (op.append.defers_sync) abi.flags |= CHR_LOG_DEFER_SYNC;
     abi.group = op.group;
     abi.tag = reinterpret_cast<uintptr_t>(&op);
     abi.index = op.index.value;
@@ -411,7 +428,7 @@ bool LogStore::SubmitHead(Lane& l) {
       l.entries.push_back(ToAbi(e, &l.bufs.back(), has_gaps()));
     }
     if (const auto& hs = op.append.hard_state) {
-      l.hard_states.push_back({hs->term.value, hs->vote.value, hs->commit.value});
+      l.hard_states.push_back(ToAbi(*hs));
       abi.hard_state = &l.hard_states.back();
     }
     l.ops.push_back(abi);
@@ -448,9 +465,9 @@ void LogStore::Complete(Lane& l, const std::vector<chr_log_cqe>& cqes, const std
   const Instant now = l.executor->Now();
   for (const chr_log_cqe& cqe : cqes) {
     std::unique_ptr<PendingOp> op = l.Take(reinterpret_cast<PendingOp*>(static_cast<uintptr_t>(cqe.tag)));
-    op->append = {};
+    const bool was_synced = !std::exchange(op->append, {}).defers_sync;
     if (cqe.status >= 0) l.progress.newest_done = std::max(l.progress.newest_done, op->number);
-    if (cqe.status >= 0 && op->opcode == CHR_LOG_APPEND)
+    if (cqe.status >= 0 && op->opcode == CHR_LOG_APPEND && was_synced)
       l.progress.fastest_write = std::min(l.progress.fastest_write.value_or(Duration::max()), now - op->submitted);
     if (cqe.status < 0 && cqe.status != CHR_E_CANCELLED && op->opcode == CHR_LOG_APPEND) {
       ++l.progress.refusals;

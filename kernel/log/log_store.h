@@ -54,7 +54,8 @@ struct OpenedGroup {
 struct Append {
   std::optional<raft::HardState> hard_state;
   std::vector<Entry> entries;
-  bool follower = false;  // CHR_LOG_HINT_FOLLOWER
+  bool follower = false;     // CHR_LOG_HINT_FOLLOWER
+  bool defers_sync = false;  // CHR_LOG_DEFER_SYNC; only if LogStore::can_defer_syncs
 };
 
 enum class ReadBy : uint32_t {
@@ -96,6 +97,7 @@ class LogStore {
   bool can_rewrite() const { return (caps_.flags & CHR_LOG_CAP_REWRITE) != 0; }
   // Whether Rewrite takes gaps, and is durable. Submit takes them in any case; see gap.h.
   bool has_gaps() const { return can_rewrite() && (caps_.flags & CHR_LOG_CAP_GAPS) != 0; }
+  bool can_defer_syncs() const { return (caps_.flags & CHR_LOG_CAP_DEFER) != 0; }
   chr_log_stats stats() const;
   // How many appends were submitted so far, without probes. Any thread.
   uint64_t appends() const;

@@ -34,6 +34,7 @@ inline constexpr ClusterVersion kQueueReportsVersion = 4;     // held records, a
 inline constexpr ClusterVersion kResourceConfigsVersion = 4;  // ChangeResourceConfigs
 inline constexpr ClusterVersion kLinkOwnersVersion = 4;       // claims, copied offsets, cuts, updates, failback
 inline constexpr ClusterVersion kSegmentsVersion = 5;         // segments and the tier's end in checkpoints
+inline constexpr ClusterVersion kDeferredSyncVersion = 5;     // durability=replicated
 inline constexpr ClusterVersion kNewestClusterVersion = 5;
 
 // The version's name in Kafka's ApiVersions and UpdateFeatures (KIP-584).

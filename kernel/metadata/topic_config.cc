@@ -60,6 +60,7 @@ Status CheckThrottledReplicas(std::string_view name, std::string_view value, Clu
 std::optional<ClusterVersion> VersionOfTopicConfig(std::string_view name) {
   if (name == "remote.storage.enable" || name.starts_with("local.retention.")) return kArchiveVersion;
   if (name.starts_with("remote.log.")) return kSegmentsVersion;
+  if (name == "durability") return kDeferredSyncVersion;
   if (name == kDeadLetterOptIn) return kShareVersion;
   if (name == "storage.class") return kStoresVersion;
   if (name == kDeletionProtection) return kDeletionGuardVersion;
@@ -192,6 +193,8 @@ TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults
   if (const std::string* type = ValidValue(configs, "message.timestamp.type")) {
     settings.log_append_time = TrimConfigValue(*type) == "LogAppendTime";
   }
+  if (const std::string* durability = ValidValue(configs, "durability"))
+    settings.defers_syncs = TrimConfigValue(*durability) == "replicated";
   if (const std::string* type = ValidValue(configs, "compression.type")) {
     settings.compression = CompressionOf(TrimConfigValue(*type));
   }

@@ -79,6 +79,7 @@ struct TopicSettings {
   int32_t max_message_bytes = 1048588;
   int32_t max_decompressed_bytes = 64 << 20;  // of one record
   int32_t min_insync_replicas = 1;
+  bool defers_syncs = false;     // durability=replicated
   bool log_append_time = false;  // message.timestamp.type
   int64_t timestamp_before_max_ms = std::numeric_limits<int64_t>::max();
   int64_t timestamp_after_max_ms = 3600000;

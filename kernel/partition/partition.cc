@@ -23,6 +23,7 @@ Partition::Partition(Executor& executor, log::LogStore& store, log::TailCache& c
       writer_(context_, replicas_, refused, cache, in_sync, options.leader_lease),
       replica_(executor, store, cache, *this, std::move(options), std::move(opened)) {
   retention_.OnSettings();
+  replica_.SetDefersSyncs(context_.settings.defers_syncs);
 }
 
 void Partition::Close(Task done) {
@@ -50,6 +51,7 @@ void Partition::Receive(replica::PeerMessage message) {
 
 void Partition::SetSettings(const metadata::TopicSettings& settings) {
   if (std::exchange(context_.settings, settings) != settings) retention_.OnSettings();
+  replica_.SetDefersSyncs(settings.defers_syncs);
   if (replica_.is_ready()) writer_.AnswerInSync();
   archive_.Wake();
 }

@@ -37,6 +37,7 @@ replica::Options ReplicaOptions(const model::Settings& settings, ShardState& sha
   options.raft.max_append_bytes =
       static_cast<uint32_t>(std::min<size_t>(settings.max_append_bytes, entry_bytes_max / 2));
   options.raft.awaits_floor = shard.floors.contains(group);
+  options.request_floor = [&shard, group](const raft::Doubt& doubt) { shard.request_floor(group, doubt); };
   options.raft.random_seed = random_seed;
   return options;
 }

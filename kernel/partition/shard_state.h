@@ -78,6 +78,8 @@ struct ShardState {
   // config asks first.
   std::function<void(Callback<Status>)> confirm_configs;
   std::function<void(model::StrayBatch, Task done)> forward;
+  // Leads to SetFloor, never inside the call. See replica::Options::request_floor.
+  std::function<void(GroupId, const raft::Doubt&)> request_floor;
   uint64_t fetches_begun = 0;
   records::ProducerPool& producers;
   std::unordered_map<GroupId, std::unique_ptr<Partition>> partitions;

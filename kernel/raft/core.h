@@ -2,7 +2,7 @@
 // The insides of RaftGroup: its state, and what it does with each input. raft.cc dispatches and collects the output,
 // election.cc has roles and elections, replication.cc the leader's side, follower.cc the follower's, membership.cc
 // changes of the configuration, recover.cc the way out of a lost majority, read_barrier.cc reads, transfer.cc the
-// handing over of leadership, quiescence.cc idle groups.
+// handing over of leadership, quiescence.cc idle groups, deferred_sync.cc acknowledgements before the sync.
 //
 // An idle group holds this object, its term table (24 bytes a row), its configuration, and as leader a Progress per
 // peer.
@@ -152,6 +152,16 @@ class RaftGroup::Impl {
   // --- floor.cc
   void OnFloor(const Floor& floor);
   bool ReachesFloor(EntryId last) const { return floor_ && IsUpToDate(last, *floor_); }
+  bool BelowFloor() const;
+  void OnForgetProgress(NodeId node);
+
+  // --- deferred_sync.cc
+  void DecideOnSync(LogIndex last_before);  // of the Step that runs
+  bool OnlyAddsRecords(LogIndex last_before) const;
+  bool MayDeferSyncs() const;
+  NodeId Witness() const;
+  bool HasUnsyncedEntries() const { return hard_.unsynced || done_sequence_ < mark_sequence_; }
+  bool CountsForCommit(ReplicaId peer) const;
 
   // --- follower.cc
   void OnAppendRequest(const Message& message, AppendRequest& request);
@@ -198,6 +208,10 @@ class RaftGroup::Impl {
   uint64_t own_vote_sequence_ = 0;  // candidate: its own vote counts once this is done; 0: it has been counted
   std::vector<Vote> votes_;
   std::optional<EntryId> floor_;  // no log behind it gets this replica's vote; empty while it is awaited
+
+  // Deferred syncs.
+  bool defers_syncs_;
+  uint64_t mark_sequence_ = 0;  // the Persist that last changed hard_.unsynced
 
   // Quiescence.
   Quiescence quiescence_ = Quiescence::kAwake;

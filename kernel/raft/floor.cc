@@ -22,6 +22,22 @@ std::optional<Floor> FloorOf(const LogReports& reports, const std::vector<NodeId
   return floor;
 }
 
+// A leader of a later term had all entries that were committed in earlier ones.
+bool Resolves(const LogReports& reports, const Doubt& doubt) {
+  return std::ranges::any_of(reports, [&doubt](const auto& row) {
+    const auto& [node, report] = row;
+    return report.votes && (report.last.term > doubt.term || (node == doubt.witness && !report.below_floor));
+  });
+}
+
+// Every majority has one of the whole logs if those are too many for a majority to do without.
+bool MayHaveLostCommitted(const LogReports& reports, const Doubt& doubt, size_t voters) {
+  const auto is_whole = [](const auto& row) { return row.second.votes && !row.second.below_floor; };
+  const size_t majority = (voters / 2) + 1;
+  return !Resolves(reports, doubt) &&
+         static_cast<size_t>(std::ranges::count_if(reports, is_whole)) + majority <= voters;
+}
+
 std::vector<NodeId> NewestVoters(const LogReport& own, const LogReports& reports) {
   const LogReport* best = &own;
   for (const auto& [node, report] : reports) {
@@ -45,6 +61,19 @@ void RaftGroup::Impl::OnFloor(const Floor& floor) {
   if (hard_.vote == ReplicaId{}) AdoptTerm(term, options_.self);
 }
 
+bool RaftGroup::Impl::BelowFloor() const {
+  if (floor_ == EntryId{}) return false;
+  const std::optional<Term> term = log_.TermAt(durable_);
+  return !term || !ReachesFloor({durable_, *term});
+}
+
+// That spares the election which OnFloor would cause.
+void RaftGroup::Impl::OnForgetProgress(NodeId node) {
+  for (Progress& peer : peers_) {
+    if (peer.peer().node() == node) peer = Progress(peer.peer(), peer.learner(), log_.last_index() + 1);
+  }
+}
+
 std::optional<LogReport> RaftGroup::ReportTo(NodeId asker) const {
   const Impl& core = *impl_;
   const std::optional<Term> durable_term = core.log_.TermAt(core.durable_);
@@ -53,7 +82,8 @@ std::optional<LogReport> RaftGroup::ReportTo(NodeId asker) const {
                    .last = {core.durable_, *durable_term},
                    .votes = core.configurations_.IsVoterSince(core.options_.self, core.commit()),
                    .acked = {},
-                   .voters = {}};
+                   .voters = {},
+                   .below_floor = core.BelowFloor()};
   for (const Progress& peer : core.peers_) {
     if (peer.peer().node() == asker && peer.match() > report.acked.index)
       report.acked = {peer.match(), core.log_.TermAt(peer.match()).value_or(Term{})};

@@ -4,6 +4,9 @@
 // Whatever the replica once promised, another replica has received. So before it takes part again, it asks all others
 // for their state. It then adopts the highest term without a vote in it, and supports no candidate, itself included,
 // whose log is behind the best one. This holds if at most one replica of the group was rolled back at a time.
+//
+// A replica with an UnsyncedMark has kept its term and vote, and may have lost only the end of its log. It can often do
+// with fewer reports: see Doubt.
 #pragma once
 
 #include <map>
@@ -25,6 +28,7 @@ struct LogReport {
   bool votes = false;  // it may stand for election
   EntryId acked;       // of a leader: the last entry that the asker has acknowledged to it
   std::vector<NodeId> voters;
+  bool below_floor = false;  // it may itself lack entries that it has acknowledged
 };
 
 // A second floor can only lower `last`. That is needed when the best log has been lost with its disk.
@@ -39,6 +43,18 @@ using LogReports = std::map<NodeId, LogReport>;
 
 // Empty until each of `others` has reported.
 std::optional<Floor> FloorOf(const LogReports& reports, const std::vector<NodeId>& others);
+
+// What a replica knows that has found an UnsyncedMark at its start.
+struct Doubt {
+  Term term;  // of its hard state
+  NodeId witness;
+};
+
+// Whether one of the reported logs is sure to have all committed entries that the replica may have lost. Then the
+// floor of these reports is high enough, whoever else has not reported.
+bool Resolves(const LogReports& reports, const Doubt& doubt);
+// Whether committed entries may be gone from all `voters` of the group, of which the replica is one.
+bool MayHaveLostCommitted(const LogReports& reports, const Doubt& doubt, size_t voters);
 
 // The voters according to the best log, for a group whose members are known from its log alone.
 std::vector<NodeId> NewestVoters(const LogReport& own, const LogReports& reports);

@@ -22,7 +22,8 @@ Impl::Impl(const Options& options, const InitialState& initial)
       hard_(initial.hard_state),
       durable_(initial.last_index),
       random_state_(options.random_seed),
-      priority_(options.priority) {
+      priority_(options.priority),
+      defers_syncs_(options.defers_syncs) {
   CHRONIK_CHECK(options_.self != ReplicaId{}) << "a replica needs an id";
   CHRONIK_CHECK(options_.election_ticks > options_.heartbeat_ticks && options_.heartbeat_ticks > 0)
       << "election " << options_.election_ticks << " heartbeat " << options_.heartbeat_ticks;
@@ -49,9 +50,11 @@ void Impl::Step(Input&& input, Output& out) {
   if (failed_) {
     Refuse(input);
   } else {
+    const LogIndex last_before = log_.last_index();
     WakeFor(input);
     Dispatch(input);
     AdvanceConfiguration();
+    DecideOnSync(last_before);
   }
   FinishStep(before);
   if (configurations_.version() != configuration_before) out.configuration = configuration();
@@ -89,6 +92,10 @@ void Impl::Dispatch(Input& input) {
     OnWake(*wake);
   } else if (const auto* campaign = std::get_if<CampaignNow>(&input)) {
     campaign->resumes ? OnResume() : OnCampaign(campaign->from);
+  } else if (const auto* defer = std::get_if<DeferSyncs>(&input)) {
+    defers_syncs_ = defer->on;
+  } else if (const auto* forget = std::get_if<ForgetProgress>(&input)) {
+    OnForgetProgress(forget->node);
   } else if (std::holds_alternative<StorageFailed>(input)) {
     OnStorageFailed();
   }
@@ -263,6 +270,7 @@ uint32_t RaftGroup::ticks_until_due() const { return impl_->TicksUntilDue(); }
 uint32_t RaftGroup::ticks_between_beats() const { return impl_->TicksBetweenBeats(); }
 bool RaftGroup::may_quiesce() const { return impl_->MayQuiesce(); }
 bool RaftGroup::is_quiet() const { return impl_->quiescence_ == Impl::Quiescence::kQuiet; }
+bool RaftGroup::is_below_floor() const { return impl_->BelowFloor(); }
 bool RaftGroup::is_relied_on() const { return impl_->IsReliedOn(); }
 uint64_t RaftGroup::uncommitted_bytes() const { return impl_->uncommitted_bytes_; }
 uint64_t RaftGroup::offset_conflicts() const { return impl_->offset_conflicts_; }

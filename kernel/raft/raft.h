@@ -38,10 +38,14 @@
 // on the drivers watch nodes instead of groups, and step Wake when one falls silent, returns, or reports a lapse. Only
 // liveness depends on this: a quiet replica votes and commits by the same rules.
 //
+// Deferred syncs. After DeferSyncs, storage may complete an append of records before it has synced it
+// (Persist::may_defer_sync). A driver that finds HardState::unsynced at a start must set Options::awaits_floor.
+//
 // Reader's order: types.h, message.h, this file, core.h (the state), raft.cc (what an input does), election.cc (roles
 // and elections), replication.cc (leader's side), follower.cc, progress.h (what the leader knows of one follower),
-// membership.cc, recover.cc, transfer.cc, read_barrier.cc, quiescence.cc, log_view.h (indexes, terms and offsets of the
-// log), quorum.h (majorities). Semantics follow the Raft paper, Ongaro's thesis and etcd/raft; deviations are marked.
+// membership.cc, recover.cc, transfer.cc, read_barrier.cc, quiescence.cc, deferred_sync.cc, log_view.h (indexes, terms
+// and offsets of the log), quorum.h (majorities). Semantics follow the Raft paper, Ongaro's thesis and etcd/raft;
+// deviations are marked.
 #pragma once
 
 #include <cstdint>
@@ -77,6 +81,7 @@ struct Options {
   uint32_t max_uncommitted_entries = 1u << 16;  // likewise; bounds the metas kept (40 bytes each)
   uint64_t random_seed = 1;                     // for election timeouts; the driver derives it from group and node
   bool awaits_floor = false;                    // it takes no part until a Floor is stepped, or RecoverAlone
+  bool defers_syncs = false;                    // until DeferSyncs says otherwise
 };
 
 // What was durable at start: the log's bounds and term table as the log store reports them, and the configurations: the
@@ -197,9 +202,20 @@ struct Wake {
   uint32_t silent_ticks = 0;  // since the node was last heard; they count towards the election timeout
 };
 
-using Input =
-    std::variant<Tick, Message, Propose, StorageDone, StorageFailed, PeerLost, TransferLeadership, ReadBarrier,
-                 CampaignNow, ChangeConfiguration, SnapshotReady, RecoverAlone, Floor, Quiesce, Wake, EntriesSent>;
+// Whether records may be acknowledged before they are synced. Turning it off syncs the log.
+struct DeferSyncs {
+  bool on = false;
+};
+
+// The replica on this node has restarted, and may have lost entries that it has acknowledged. A leader finds out anew
+// what it has.
+struct ForgetProgress {
+  NodeId node;
+};
+
+using Input = std::variant<Tick, Message, Propose, StorageDone, StorageFailed, PeerLost, TransferLeadership,
+                           ReadBarrier, CampaignNow, ChangeConfiguration, SnapshotReady, RecoverAlone, Floor, Quiesce,
+                           Wake, EntriesSent, DeferSyncs, ForgetProgress>;
 
 // To be made durable as one unit, in order of `sequence`. The first entry's index may be <= the last one in the log:
 // the old suffix goes. Completion is told by StorageDone with the same sequence, also if only hard_state is set.
@@ -211,6 +227,8 @@ struct Persist {
   std::vector<EntryMeta> entries;  // of proposals: in the order proposed; of an AppendRequest: a suffix of its entries
   // Of the kConfiguration entries among them, in order. Their bodies: EncodeConfiguration. (A kNoop has no body.)
   std::vector<Configuration> configurations;
+  // StorageDone may come before the sync. A crash must then lose this Persist only together with all later ones.
+  bool may_defer_sync = false;
 };
 
 struct Proposed {
@@ -300,6 +318,7 @@ class RaftGroup {
   std::vector<PeerStatus> peers() const;                            // leader only, else empty
   uint64_t uncommitted_bytes() const;
   std::optional<LogReport> ReportTo(NodeId asker) const;  // empty while a snapshot replaces the log
+  bool is_below_floor() const;                            // its durable log is; also while the floor is awaited
   // How many ticks may come in one Tick, at the next of them at the latest or before any other input, without changing
   // anything: > 0. A tick after those may.
   uint32_t ticks_until_due() const;

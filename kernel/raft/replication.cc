@@ -70,6 +70,7 @@ bool Impl::SendAppend(Progress& peer, bool allow_empty) {
                                    : peer.reading() || peer.inflight().Full(options_.max_inflight_messages,
                                                                             options_.max_inflight_bytes);
   if (peer.state() == Progress::State::kSnapshot || (held && !allow_empty)) return false;
+  if (peer.learner() && HasUnsyncedEntries()) return false;  // see MayDeferSyncs
   const LogIndex previous = peer.next() - 1;
   const std::optional<Term> term = log_.TermAt(previous);
   if (!term) {
@@ -131,7 +132,7 @@ void Impl::SendSnapshotOffer(Progress& peer) {
   if (peer.state() != Progress::State::kSnapshot) peer.BecomeSnapshot();
   // Without one, it is offered when the next heartbeat is answered.
   const Configuration* held = configurations_.ForSnapshotAt(log_.previous().index, commit());
-  if (held == nullptr) return;
+  if (held == nullptr || HasUnsyncedEntries()) return;
   Send(peer.peer(), InstallSnapshot{log_.previous(), log_.previous_next_offset(), *held});
 }
 
@@ -203,7 +204,7 @@ void Impl::AdvanceCommit() {
   const LogIndex majority = QuorumReached<LogIndex>(configuration(), [this, own](ReplicaId voter) {
     if (voter == options_.self) return own;
     const Progress* peer = FindPeer(voter);
-    return peer == nullptr ? LogIndex{} : peer->match();
+    return peer == nullptr || !CountsForCommit(voter) ? LogIndex{} : peer->match();
   });
   const LogIndex candidate = std::min(majority, own);
   if (candidate <= commit()) return;

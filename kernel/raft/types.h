@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "kernel/base/ids.h"
 
@@ -70,11 +71,19 @@ struct TermStart {
   friend bool operator==(const TermStart&, const TermStart&) = default;
 };
 
+// Says that the end of the log may not be synced. A replica that finds it at its start may have lost entries that it
+// has acknowledged. See deferred_sync.cc.
+struct UnsyncedMark {
+  NodeId witness;  // has every such entry that was committed; 0: any of the voters may be the one
+  friend bool operator==(const UnsyncedMark&, const UnsyncedMark&) = default;
+};
+
 // Durable before any message that depends on it leaves. commit is a hint that may lag behind.
 struct HardState {
   Term term;
   ReplicaId vote;
   LogIndex commit;
+  std::optional<UnsyncedMark> unsynced = {};
   friend bool operator==(const HardState&, const HardState&) = default;
 };
 

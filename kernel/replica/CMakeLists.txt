@@ -2,7 +2,7 @@
 chronik_library(chronik_replica
   SOURCES apply.cc bootstrap.cc checkpoint.cc in_sync.cc messages.cc persist.cc reads.cc recovery_limits.cc recovery_throttle.cc
     full_followers.cc repair.cc replica.cc rewrite.cc snapshot_transfer.cc snapshots.cc ticks.cc
-    catch_up.cc peer_windows.cc window_controller.cc
+    catch_up.cc deferred_sync.cc peer_windows.cc window_controller.cc
   PUBLIC chronik_base chronik_log chronik_raft
   PRIVATE chronik_records)
 

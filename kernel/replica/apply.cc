@@ -207,6 +207,7 @@ void Replica::OnCheckpoint(LogIndex applied, const Status& status) {
 
 void Replica::Close(Task done) {
   CHRONIK_CHECK(!closing_) << "a replica is closed twice";
+  SetDefersSyncs(false);
   closing_ = true;
   closed_ = std::move(done);
   if (retry_timer_ != 0) executor_.Cancel(std::exchange(retry_timer_, 0));

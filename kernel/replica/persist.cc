@@ -43,6 +43,7 @@ void Replica::Persist(const raft::Persist& persist) {
     if (meta.kind == EntryKind::kConfiguration) ++configuration;
     tail_.Append(append.entries.back());
   }
+  append.defers_sync = persist.may_defer_sync && !HasTransaction(append.entries);
   const bool shows_room = shortage_ && HasRecords(persist);
   ++operations_;
   store_.Submit(options_.shard, handle_, std::move(append),

@@ -64,6 +64,8 @@ Status Replica::Start() {
                                           std::to_string(bounds.last_index.value) + ", but entry " +
                                           std::to_string(bounds.hard_state.commit.value) + " was committed"};
   }
+  if (const auto& mark = bounds.hard_state.unsynced; mark && !CHRONIK_MUTANT(unsynced_mark_is_ignored))
+    in_doubt_ = std::make_unique<InDoubt>(InDoubt{{bounds.hard_state.term, mark->witness}, {}});
   OpenGroup(std::move(opened_), std::move(configurations_));
   return {};
 }
@@ -168,6 +170,7 @@ void Replica::StartGroup() {
   tail_.Clear();
   after_.clear();
   transfer_.StopPulling();
+  RequestFirstFloor();
   // The only member's log is committed as it stands. On a full disk it cannot write the entry that would prove that.
   if (configurations_.back().configuration == raft::Configuration{{options_.raft.self}, {}} &&
       configurations_.back().index <= std::max(known, b.hard_state.commit) && known == applied_.index &&

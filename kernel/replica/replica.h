@@ -9,7 +9,8 @@
 //
 // Reader's order: this file, replica.cc (start, steps, what is proposed), ticks.cc, persist.cc (the disk), apply.cc
 // (what is committed, who waits, checkpoints), messages.cc (the other replicas), snapshots.cc (offering, installing,
-// truncating), bootstrap.cc (catching up from the archive), reads.cc, rewrite.cc (log compaction).
+// truncating), bootstrap.cc (catching up from the archive), reads.cc, rewrite.cc (log compaction),
+// deferred_sync.cc.
 //
 // Shard thread only. Destroy it only after Close called back.
 #pragma once
@@ -145,6 +146,10 @@ class Replica final : private Ticked, private RepairHost, private CatchUpHost {
   bool ProbeLane();
   // Ends raft::Options::awaits_floor.
   void SetFloor(const raft::Floor& floor);
+  // For a replica on `asker` that awaits its floor. Empty if this one cannot report yet.
+  std::optional<raft::LogReport> ReportTo(NodeId asker);
+  // See raft::DeferSyncs. Batches of transactions are always synced, as is everything in a store that cannot defer.
+  void SetDefersSyncs(bool on);
   // See raft::CampaignNow.
   void Campaign(Term from = {});
   void ResumeLeadership();
@@ -226,6 +231,11 @@ class Replica final : private Ticked, private RepairHost, private CatchUpHost {
     LogIndex through;
     Instant sent;
   };
+  // The replica has started with a raft::UnsyncedMark, and its log has not reached the floor yet.
+  struct InDoubt {
+    raft::Doubt doubt;
+    std::optional<Instant> requested;  // a floor, last
+  };
   // A follower that was told to read from the archive.
   struct Referral {
     LogIndex next;             // the entry that it was told last
@@ -295,6 +305,11 @@ class Replica final : private Ticked, private RepairHost, private CatchUpHost {
   Bytes EncodeState(Bytes local = {}) const;
   void OnCheckpoint(LogIndex applied, const Status& status);
 
+  // deferred_sync.cc
+  static bool HasTransaction(const std::vector<log::Entry>& entries);
+  void RequestFirstFloor();
+  void RequestLowerFloor();
+
   // reads.cc
   LogIndex Readable() const;
   void ReadStore(log::ReadRequest request, log::ReadCallback done);
@@ -356,6 +371,7 @@ class Replica final : private Ticked, private RepairHost, private CatchUpHost {
   log::CachedTail tail_;
   std::unique_ptr<raft::RaftGroup> raft_;
   std::unique_ptr<raft::Floor> floor_;  // for each start of raft_; null unless it was awaited
+  std::unique_ptr<InDoubt> in_doubt_;
   raft::Output out_;
   Ring<Proposal> proposals_;                        // of the Step that runs
   std::vector<log::Entry> incoming_;                // likewise: what an AppendRequest brought

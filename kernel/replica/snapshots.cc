@@ -187,7 +187,8 @@ void Replica::StartBehind(const raft::InstallSnapshot& offer, std::vector<raft::
     return store_.TruncatePrefix(options_.shard, handle_, offer.last.index + 1, std::move(done));
   raft::HardState hard_state = opened_.bounds.hard_state;
   if (hard_state.term < offer.last.term) {  // first, as a log must have no later one after a crash in between either
-    hard_state = {offer.last.term, ReplicaId{}, hard_state.commit};
+    hard_state.term = offer.last.term;
+    hard_state.vote = ReplicaId{};
     store_.Submit(options_.shard, handle_, {hard_state, {}}, [](const Status&) {});
   }
   hard_state.commit = offer.last.index;

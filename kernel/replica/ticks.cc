@@ -13,6 +13,7 @@ void Replica::TickBy(uint32_t count) {
     out_.Clear();
     raft_->Step(raft::Tick{count}, out_);
     CarryOut();
+    RequestLowerFloor();
   }
   transfer_.Tick(count, !refused_);
   repair_.Tick(count);
