@@ -11,6 +11,7 @@ import unittest
 
 import loop_disk
 from chronik_process import LONG, seeded_random, wait_until
+from cluster_nodes import admin
 from rack import ROCKSDB, Rack, Store
 from workloads import Compacted, Offsets, Records, Tiered, Transactions
 
@@ -113,6 +114,52 @@ class XfsOneNode(Cuts, RackTest):
 
 class XfsThreeNodes(Cuts, RackTest):
     FILE_SYSTEM, NODES = "xfs", 3
+
+
+class Replicated:
+    """The tests of each file system with durability=replicated."""
+
+    @contextlib.contextmanager
+    def set_up_replicated(self):
+        with self.set_up(3, self.FILE_SYSTEM, Store("log_wal")):
+            for workload in self.workloads:
+                workload.set_config("durability", "replicated")
+            yield
+
+    def test_the_power_cut_of_one_node_loses_nothing(self):
+        with self.set_up_replicated():
+            for cut in range(1, CUTS + 1):
+                self.work()
+                self.rack.cut_power_of(self.random.randint(1, 3))
+                self.pause()
+                self.rack.start()
+                self.await_paused()
+                self.assertEqual(self.problems(), {}, f"after cut {cut}")
+
+    def test_the_power_cut_of_all_leaves_a_prefix_and_every_transaction(self):
+        with self.set_up_replicated():
+            _, _, records, transactions, offsets = self.workloads
+            self.work()
+            self.await_paused()
+            records.step()
+            self.rack.cut_power(self.random)
+            self.rack.remount()
+            self.assertEqual(self.rack.archive_problems(), [])
+            self.rack.start()
+            for partition, acknowledged in enumerate(records.acknowledged):
+                found = records.read(partition)
+                self.assertEqual(found, acknowledged[:len(found)])
+            self.assertEqual([*transactions.problems(), *offsets.problems()], [])
+            wait_until(lambda: "possible_loss" in str(admin(self.rack.nodes[1], "GET", "/v1/cluster/health")), 30,
+                       "health reports the possible loss")
+
+
+class Ext4Replicated(Replicated, RackTest):
+    FILE_SYSTEM = "ext4"
+
+
+class XfsReplicated(Replicated, RackTest):
+    FILE_SYSTEM = "xfs"
 
 
 class Oracle(RackTest):

@@ -64,8 +64,14 @@ class Rack(Cluster):
             disk.cut_power()
         self.kill()
 
-    def remount(self):
-        for disk in self.disks:
+    def cut_power_of(self, number):
+        """The other nodes are killed, so that it may return before them."""
+        self.disks[number - 1].cut_power()
+        self.kill()
+        self.remount([self.disks[number - 1]])
+
+    def remount(self, disks=None):
+        for disk in disks or self.disks:
             disk.unmount()
             disk.mount()
 

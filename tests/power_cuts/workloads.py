@@ -51,6 +51,12 @@ class Workload:
         topic = confluent_kafka.admin.NewTopic(self.topic, self.PARTITIONS, -1, config=self.TOPIC_CONFIG)
         admin.create_topics([topic], operation_timeout=DEADLINE)[self.topic].result(DEADLINE)
 
+    def set_config(self, name, value):
+        kafka = confluent_kafka.admin
+        admin = kafka.AdminClient(self.client_config)
+        resource = kafka.ConfigResource("topic", self.topic, self.TOPIC_CONFIG | {name: value})
+        admin.alter_configs([resource])[resource].result(DEADLINE)
+
     def resume(self):
         self.pausing.clear()
         self.thread = threading.Thread(target=self.run, daemon=True)  # a test that fails does not wait for it

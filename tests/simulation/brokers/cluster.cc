@@ -84,7 +84,7 @@ void Cluster::Kill(size_t slot, Loss loss, Duration down) {
   Slot& s = slots_[slot];
   if (!s.node) return;
   scheduler_.Note("kill", {slot, static_cast<uint64_t>(loss)});
-  loss == Loss::kPower ? s.disk->Crash() : s.disk->Disconnect();
+  loss == Loss::kPower&& only_forgetful_.value_or(slot) == slot ? s.disk->Crash() : s.disk->Disconnect();
   // A machine without power closes no connection.
   s.node->Kill(loss == Loss::kPower ? hint_percent_ / 4 : hint_percent_);
   s.last_life = life(slot);

@@ -63,6 +63,8 @@ class Cluster {
   enum class Loss : uint8_t { kProcess, kPower };
   static constexpr Duration kUntilStarted = Duration::max();  // as `down`: until StartLater
   void Kill(size_t slot, Loss loss, Duration down);
+  // Other machines than this one keep their page cache when they lose power. Empty: none does. Returns the old value.
+  std::optional<size_t> LimitPowerLossTo(std::optional<size_t> slot) { return std::exchange(only_forgetful_, slot); }
   void Shutdown(size_t slot, Duration down);
   // Replaces the machine's disk, whatever depends on it.
   void Wipe(size_t slot);
@@ -116,6 +118,7 @@ class Cluster {
   uint64_t boots_ = 0;
   uint64_t hint_percent_ = 50;
   uint64_t wipes_ = 0;
+  std::optional<size_t> only_forgetful_;
   bool second_cluster_allowed_ = false;
   bool disturbed_ = false;
   bool stopping_ = false;

@@ -24,12 +24,13 @@ enum class Feature : uint8_t {
   kTiering,
   kBalancer,
   kDatacenters,
-  kVersions,   // begins at an older cluster version, and is upgraded among the faults
-  kMinInsync,  // a topic needs all its replicas
-  kStores,     // three on each node, between which replicas move
-  kQueues,     // a share group consumes all topics
-  kLinks,      // a link copies a topic, and may be promoted
-  kRules,      // validators, a topic policy and telemetry subscriptions
+  kVersions,    // begins at an older cluster version, and is upgraded among the faults
+  kMinInsync,   // a topic needs all its replicas
+  kStores,      // three on each node, between which replicas move
+  kQueues,      // a share group consumes all topics
+  kLinks,       // a link copies a topic, and may be promoted
+  kRules,       // validators, a topic policy and telemetry subscriptions
+  kReplicated,  // topics have durability=replicated, and only one node loses unsynced writes
   kOneNode,
   // Faults
   kCrashes,
@@ -51,6 +52,7 @@ enum class Feature : uint8_t {
   kShortStall,     // of a leader that takes records with acks=0 and acks=1
   kDamagedCommit,  // at the end of a journal, while the only other copy is down
   kBadSector,
+  kPowerCuts,  // of a minority and of all nodes, right after writes with durability=replicated
 
   // Operators' actions
   kConfigs,

@@ -196,6 +196,10 @@ bool SetStorageClass(World& world, const std::string& topic, const std::string& 
   return Configure(world, topic, {{"storage.class", name}});
 }
 
+bool SetDurability(World& world, const std::string& topic, const std::string& durability) {
+  return Configure(world, topic, {{"durability", durability}});
+}
+
 bool EnableTiering(World& world, const std::string& topic) {
   return Configure(world, topic,
                    {{"cleanup.policy", "delete"},

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/simulation/swarm/run.h"
 
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -32,6 +33,8 @@ std::vector<Scene> DrawScenes(World& world) {
                                {Feature::kSlowDisk, &SlowDisk},
                                {Feature::kShortStall, &ShortStall},
                                {Feature::kDamagedCommit, &DamagedCommit},
+                               {Feature::kPowerCuts, &PowerCutOfOne},
+                               {Feature::kPowerCuts, &PowerCutOfAll},
                                {Feature::kSinkOutage, &SinkOutage},
                                {Feature::kMissingSink, &MissingSink},
                                {Feature::kOtherSink, &OtherSink},
@@ -96,6 +99,7 @@ class Swarm {
     for (const Feature feature : {Feature::kOneNode, Feature::kDatacenters, Feature::kBalancer})
       world_.Exercised(feature);
     CreateTopics(world_);
+    if (world_.Has(Feature::kReplicated)) DeferSyncs();
     CreateQueues(world_);
     CreateLink(world_);
     if (world_.ledger.has_queues) {
@@ -119,6 +123,17 @@ class Swarm {
       world_.Exercised(scene.feature);
       Check();
     }
+  }
+
+  // The ledger expects every acknowledged record, which this durability promises while a minority loses power.
+  void DeferSyncs() {
+    world_.cluster.LimitPowerLossTo(world_.client.AnySlot());
+    for (const auto& [group, partition] : std::map(world_.ledger.partitions))
+      world_.client.Await("durability is refused",
+                          [&] { return SetDurability(world_, partition.topic, "replicated"); });
+    traffic_.Repeat(2s,
+                    [this] { SetDurability(world_, kPlainTopic, world_.random().OneIn(3) ? "synced" : "replicated"); });
+    world_.Exercised(Feature::kReplicated);
   }
 
   void Check() {

@@ -24,6 +24,10 @@ void DamagedCommit(World& world, Traffic& traffic);
 void BadSector(World& world, Traffic& traffic);
 void ReturnWithDeletedValue(World& world, Traffic& traffic);
 
+// power_scenes.cc
+void PowerCutOfOne(World& world, Traffic& traffic);
+void PowerCutOfAll(World& world, Traffic& traffic);
+
 // store_scenes.cc
 void StoreFaults(World& world, Traffic& traffic);
 void MoveCrashes(World& world, Traffic& traffic);
