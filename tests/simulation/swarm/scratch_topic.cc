@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/simulation/swarm/scratch_topic.h"
 
+#include "kernel/records/batch.h"
 #include "kernel/records/builder.h"
 
 namespace chronik::sim::swarm {
@@ -71,17 +72,24 @@ bool ScratchTopic::Write(size_t slot, const std::string& key, const std::optiona
 
 size_t ScratchTopic::Count(const std::string& text) const {
   std::string all;
+  Offset next(0);
   world_.client.Await("topic " + name_ + " cannot be read", [&] {
     model::FetchRequest request;
     request.max_wait = 0ms;
-    request.items.push_back({ref_, Offset(0)});
+    request.items.push_back({ref_, next});
     const auto outcomes = world_.client.Fetch(Leader(), request);
     if (!outcomes) return false;
     const model::FetchOutcome& outcome = outcomes->front();
     if (outcome.log_start_offset > Offset(0))
       throw Violated{"topic " + name_ + " has lost records that its configs retain"};
+    size_t at = all.size();
     for (const Bytes& part : outcome.records.parts()) all += part.text();
-    return !outcome.error;
+    while (at < all.size()) {
+      const records::BatchView batch = *records::BatchView::Parse(AsBytes(all).subspan(at));
+      next = batch.next_offset();
+      at += batch.size();
+    }
+    return !outcome.error && (outcome.records.empty() || next >= outcome.high_watermark);
   });
   size_t count = 0;
   for (size_t at = all.find(text); at != std::string::npos; at = all.find(text, at + 1)) ++count;
