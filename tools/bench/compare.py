@@ -42,6 +42,7 @@ import everyday
 import fresh
 import idle
 import java
+import kept_memory
 import loads
 import stalls
 import summary
@@ -150,7 +151,7 @@ def measure(report, options):
     deadline = time.monotonic() + options.minutes * 60
     subprocess.run([pathlib.Path(__file__).parents[2] / "tests/peers/install_kafka_broker.sh"], check=True, stdout=sys.stderr)
     options.on = options.on or tempfile.gettempdir()
-    with contextlib.ExitStack() as stack:
+    with kept_memory.kept(), contextlib.ExitStack() as stack:
         note("starting and warming up")
         in_turn = []
         found = workloads(options, stack, in_turn)

@@ -29,6 +29,7 @@ DEFINE_int32(batch_bytes, 1000000, "produce: the largest size of a batch, which 
 DEFINE_int32(size, 1024, "produce: payload of a message in bytes");
 DEFINE_int32(in_flight, 5, "produce: requests in flight on each connection, 1 to 5");
 DEFINE_double(seconds, 0, "produce: stop after this time even if batches are left; 0: no limit");
+DEFINE_uint32(round_ms, 0, "produce: send one batch to each partition in so many milliseconds; 0: at full speed");
 DEFINE_uint64(seed, 1, "produce: seed of the random payloads");
 
 namespace chronik::generator {
@@ -89,12 +90,13 @@ Json::Value RunProduce(std::chrono::seconds wait) {
                          {static_cast<size_t>(FLAGS_size), static_cast<size_t>(FLAGS_batch_bytes), FLAGS_seed});
   const auto limit = std::chrono::duration_cast<SteadyClock::duration>(std::chrono::duration<double>(FLAGS_seconds));
   const ProduceLimits limits{FLAGS_batches, FLAGS_in_flight,
-                             FLAGS_seconds > 0 ? SteadyClock::now() + limit : SteadyClock::time_point::max()};
+                             FLAGS_seconds > 0 ? SteadyClock::now() + limit : SteadyClock::time_point::max(),
+                             std::chrono::milliseconds(FLAGS_round_ms)};
   return Measure(topic, [&](const Leader& leader) { return Produce(topic, leader, pool, limits); });
 }
 
 Json::Value RunConsume(std::chrono::seconds wait) {
-  for (const char* flag : {"batches", "batch_bytes", "size", "in_flight", "seconds", "seed"}) {
+  for (const char* flag : {"batches", "batch_bytes", "size", "in_flight", "seconds", "round_ms", "seed"}) {
     if (!gflags::GetCommandLineFlagInfoOrDie(flag).is_default) Fail(std::string("--") + flag + " is for produce only");
   }
   const Topic topic = DiscoverTopic(FLAGS_brokers, FLAGS_topic, wait);

@@ -3,6 +3,7 @@
 
 #include <deque>
 #include <string>
+#include <thread>
 
 #include "kernel/protocol/generated/produce.h"
 #include "tools/bench/generator/fail.h"
@@ -47,7 +48,9 @@ Totals Produce(const Topic& topic, const Leader& leader, const RequestPool& pool
     pending.pop_front();
     totals += {1, pool.records_per_batch(), static_cast<int64_t>(pool.batch_bytes())};
   };
+  const auto start = std::chrono::steady_clock::now();
   for (int64_t round = 0; round * topic.partition_count < limits.batches; ++round) {
+    std::this_thread::sleep_until(start + round * limits.round_period);
     if (std::chrono::steady_clock::now() > limits.deadline) break;
     const int64_t records_before = round * pool.records_per_batch();
     for (const Partition& partition : leader.partitions) {

@@ -15,6 +15,7 @@ struct ProduceLimits {
   int64_t batches = 0;  // of the whole topic; batch n goes to partition n modulo their number
   int32_t in_flight = 0;
   std::chrono::steady_clock::time_point deadline;  // no further round over the partitions begins after it
+  std::chrono::milliseconds round_period{};        // between the beginnings of rounds; 0: at full speed
 };
 
 // Returns when every request has been acknowledged. An error code, or an offset other than the next one of its
