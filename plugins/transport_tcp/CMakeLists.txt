@@ -4,7 +4,7 @@ find_package(OpenSSL 3 REQUIRED)
 # Everything but the C face, so that tests link what the plugin links. Asio is compiled once, in boost_impl.cc.
 chronik_library(transport_tcp_core
   SOURCES acceptor.cc boost_impl.cc connection.cc dialer.cc inbound.cc io_threads.cc offloaded_socket.cc peer.cc
-    resolve.cc send_queue.cc socket.cc stream.cc transport.cc wire.cc
+    resolve.cc send_queue.cc socket.cc stream.cc tls_socket.cc transport.cc wire.cc
   PUBLIC chronik_sdk OpenSSL::SSL OpenSSL::Crypto isal Threads::Threads
   PRIVATE Boost::boost)
 chronik_alone(inbound.cc)  # names of dialer.cc

@@ -21,9 +21,8 @@ constexpr size_t kUrgentFramesMax = 4096;
 
 Loss LossOf(error_code ec) {
   namespace error = asio::error;
-  // Under TLS an end without its close alert is "stream truncated"; frames say themselves where they end.
-  if (ec == error::eof || ec == error::connection_reset || ec == error::broken_pipe ||
-      ec.message() == "stream truncated") {
+  // TLS needs no close alert here: frames say themselves where they end.
+  if (ec == error::eof || ec == error::connection_reset || ec == error::broken_pipe) {
     return {CHR_E_CLOSED, "the peer closed the connection"};
   }
   if (ec == error::timed_out) return {CHR_E_TIMEOUT, "the peer fell silent"};

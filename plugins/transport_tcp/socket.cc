@@ -2,9 +2,8 @@
 #include "plugins/transport_tcp/socket.h"
 
 #include <boost/asio/post.hpp>
-#include <boost/asio/ssl/stream.hpp>
 
-#include "plugins/transport_tcp/tls.h"
+#include "plugins/transport_tcp/tls_socket.h"
 
 namespace chronik_transport_tcp {
 
@@ -40,39 +39,6 @@ class PlainSocket final : public Socket {
 
  private:
   tcp::socket socket_;
-};
-
-class TlsSocket final : public Socket {
- public:
-  TlsSocket(tcp::socket socket, std::shared_ptr<Tls> tls, std::string remote)
-      : tls_(std::move(tls)), stream_(std::move(socket), tls_->context) {
-    remote_ = std::move(remote);
-  }
-
-  void Handshake(bool dialled, IoDone done) override {
-    stream_.async_handshake(dialled ? asio::ssl::stream_base::client : asio::ssl::stream_base::server,
-                            [this, done = std::move(done)](error_code ec) {
-                              if (!ec && !tls_->node.Authenticated(handle())) ec = asio::error::access_denied;
-                              done(ec, 0);
-                            });
-  }
-  void ReadSome(std::array<asio::mutable_buffer, 2> into, IoDone done) override {
-    stream_.async_read_some(into, std::move(done));
-  }
-  void WriteSome(std::span<const asio::const_buffer> from, IoDone done) override {
-    stream_.async_write_some(AsSequence(from), std::move(done));
-  }
-  std::string Identity() const override { return tls_->node.Identity(handle()); }
-  std::string HandshakeFailure(error_code ec) const override {
-    return "TLS: " + tls_->node.Failure(handle(), ec.message());
-  }
-  tcp::socket& tcp_socket() override { return stream_.next_layer(); }
-
- private:
-  SSL* handle() const { return const_cast<asio::ssl::stream<tcp::socket>&>(stream_).native_handle(); }
-
-  const std::shared_ptr<Tls> tls_;  // a reload must not free the keys during the handshake
-  asio::ssl::stream<tcp::socket> stream_;
 };
 
 // Begins as a plain socket, and becomes a TLS socket if the peer's first byte is that of a TLS handshake.
