@@ -5,8 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "plugins/transport_tcp/offloaded_socket.h"
-
 namespace chronik_transport_tcp {
 
 namespace asio = boost::asio;
@@ -93,10 +91,8 @@ void Acceptor::OnAccepted(tcp::socket socket) {
     pending_.front().connection->Close();
     pending_.pop_front();
   }
-  const auto make = [this](tcp::socket s) {
-    return MakeAcceptedSocket(std::move(s), env_.settings.tls, env_.CurrentTls());
-  };
-  const auto connection = Connection::Make(env_, Offload(env_, std::move(socket), make), *this, UINT64_MAX);
+  const auto connection =
+      Connection::Make(env_, MakeAcceptedSocket(std::move(socket), env_.settings.tls, env_.CurrentTls()), *this);
   pending_.push_back({connection, env_.host.MonoNs() + env_.settings.connect_timeout_ns});
   connection->socket().Handshake(false, [this, connection](error_code ec, size_t) {
     if (connection->closed()) return;
@@ -109,20 +105,13 @@ void Acceptor::OnAccepted(tcp::socket socket) {
   });
 }
 
-bool Acceptor::OnFrame(Connection& connection, const Header& header, const sdk::Buffer& body) {
+void Acceptor::OnFrame(Connection& connection, const Header& header, const sdk::Buffer& body) {
   if (header.kind == Kind::kHello) {
-    if (const auto hello = DecodeHello(body.bytes())) {
-      OnHello(connection, *hello);
-      return true;
-    }
+    if (const auto hello = DecodeHello(body.bytes())) return OnHello(connection, *hello);
   } else if (header.kind == Kind::kAttach) {
-    if (const auto attach = DecodeAttach(body.bytes())) {
-      OnAttach(connection, *attach);
-      return true;
-    }
+    if (const auto attach = DecodeAttach(body.bytes())) return OnAttach(connection, *attach);
   }
   connection.Reject("not a greeting");
-  return true;
 }
 
 void Acceptor::OnLost(Connection& connection, const Loss&) { TakePending(connection); }
@@ -143,10 +132,10 @@ void Acceptor::Refuse(Connection& connection, const std::string& why) {
 }
 
 void Acceptor::OnHello(Connection& connection, const Hello& hello) {
-  if (hello.version_min > kProtocolVersion || hello.version_max < kProtocolVersion) {
+  if (hello.version_min > kProtocolVersionMax || hello.version_max < kProtocolVersionMin) {
     return Refuse(connection, "it speaks versions " + std::to_string(hello.version_min) + " to " +
                                   std::to_string(hello.version_max) + " of the protocol, we speak " +
-                                  std::to_string(kProtocolVersion));
+                                  std::to_string(kProtocolVersionMin) + " to " + std::to_string(kProtocolVersionMax));
   }
   const uint64_t me = env_.sink.node_id();
   if (hello.wanted_id != me) {
@@ -171,7 +160,8 @@ void Acceptor::OnHello(Connection& connection, const Hello& hello) {
   session->Adopt(CHR_LANE_CONTROL, TakePending(connection));
   joining_.push_back(session);
   connection.Send(Kind::kWelcome, 0,
-                  Encode(Welcome{.node_id = me,
+                  Encode(Welcome{.version = std::min(hello.version_max, kProtocolVersionMax),
+                                 .node_id = me,
                                  .max_frame_bytes = env_.settings.max_frame_bytes,
                                  .token = session->token(),
                                  .hello = env_.sink.Hello()}));
@@ -180,7 +170,8 @@ void Acceptor::OnHello(Connection& connection, const Hello& hello) {
 void Acceptor::OnAttach(Connection& connection, const Attach& attach) {
   const auto it = std::find_if(joining_.begin(), joining_.end(),
                                [&](const auto& session) { return session->token() == attach.token; });
-  if (it == joining_.end() || attach.lane == CHR_LANE_CONTROL || attach.lane >= kConnections ||
+  if (it == joining_.end()) return OnStripe(connection, attach);
+  if (attach.lane == CHR_LANE_CONTROL || attach.lane >= kConnections ||
       (*it)->identity() != connection.socket().Identity()) {
     return connection.Reject("it attaches to a session that is not there");
   }
@@ -188,6 +179,19 @@ void Acceptor::OnAttach(Connection& connection, const Attach& attach) {
   const auto taken = TakePending(connection);
   if (!session->Adopt(attach.lane, taken)) return taken->Close();
   if (session->has_all_lanes()) Complete(session);
+  connection.Send(Kind::kAttached, 0, {});
+}
+
+void Acceptor::OnStripe(Connection& connection, const Attach& attach) {
+  const auto it =
+      std::ranges::find_if(sessions_, [&](const auto& entry) { return entry.second->token() == attach.token; });
+  if (it == sessions_.end() || it->second->identity() != connection.socket().Identity()) {
+    return connection.Reject("it attaches to a session that is not there");
+  }
+  if (!it->second->TakesStripe(attach.lane)) {
+    return connection.Reject("lane " + std::to_string(attach.lane) + " takes no further connection");
+  }
+  it->second->AddStripe(attach.lane, TakePending(connection));
   connection.Send(Kind::kAttached, 0, {});
 }
 

@@ -35,14 +35,15 @@ class Acceptor final : private Connection::Owner {
     uint64_t deadline_ns;
   };
 
-  bool OnFrame(Connection& connection, const Header& header, const sdk::Buffer& body) override;
+  void OnFrame(Connection& connection, const Header& header, const sdk::Buffer& body) override;
   void OnLost(Connection& connection, const Loss& loss) override;
-  void OnRoom(Connection&) override {}
+  void OnRoom(uint32_t) override {}
 
   void Accept();
   void OnAccepted(tcp::socket socket);
   void OnHello(Connection& connection, const Hello& hello);
   void OnAttach(Connection& connection, const Attach& attach);
+  void OnStripe(Connection& connection, const Attach& attach);
   void Refuse(Connection& connection, const std::string& why);
   void Complete(const std::shared_ptr<InboundSession>& session);
   void OnSessionLost(InboundSession& session, const Loss& loss);

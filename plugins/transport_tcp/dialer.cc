@@ -7,8 +7,6 @@
 #include <boost/asio/connect.hpp>
 #include <utility>
 
-#include "plugins/transport_tcp/offloaded_socket.h"
-
 namespace chronik_transport_tcp {
 
 namespace asio = boost::asio;
@@ -43,10 +41,8 @@ void Dialer::Tick(uint64_t now_ns) {
     return Fail({CHR_E_TIMEOUT, Named("no greeting within the connect_timeout")});
   }
   const auto self = shared_from_this();
-  for (size_t lane = 0; lane < kConnections && state_ == State::kUp; ++lane) {
-    const auto connection = lanes_[lane];
-    connection->Tick(now_ns);
-  }
+  if (state_ == State::kUp) std::shared_ptr(frame_lanes_)->Tick(now_ns);
+  if (state_ == State::kUp) lanes_[kStreamLane]->Tick(now_ns);
 }
 
 void Dialer::Hurry() {
@@ -92,10 +88,7 @@ void Dialer::OnConnected(size_t lane, error_code ec, tcp::socket socket) {
   if (!ec && lane == CHR_LANE_CONTROL) found_ = {socket.remote_endpoint(ec_remote)};
   if (!ec) ec = ec_remote;
   if (ec) return Fail({CHR_E_IO, Named(ec.message())});
-  const auto tls = env_.settings.tls.dials_tls() ? env_.CurrentTls() : nullptr;
-  const auto make = [&tls](tcp::socket s) { return MakeDialledSocket(std::move(s), tls); };
-  lanes_[lane] = Connection::Make(env_, Offload(env_, std::move(socket), make), *this,
-                                  lane == kStreamLane ? UINT64_MAX : env_.settings.max_queued_bytes);
+  lanes_[lane] = Connection::Make(env_, MakeDialledSocket(std::move(socket), env_.DiallingTls()), *this);
   lanes_[lane]->socket().Handshake(
       true, [self = shared_from_this(), attempt = attempt_, lane, kept = lanes_[lane]](error_code failed, size_t) {
         if (self->attempt_ != attempt) return;
@@ -121,16 +114,16 @@ void Dialer::Greet(size_t lane) {
   connection.Send(Kind::kAttach, 0, Encode(Attach{static_cast<uint8_t>(lane), welcome_.token}));
 }
 
-bool Dialer::OnFrame(Connection& connection, const Header& header, const sdk::Buffer& body) {
+void Dialer::OnFrame(Connection& connection, const Header& header, const sdk::Buffer& body) {
   const size_t lane = LaneOf(connection);
   if (header.kind == Kind::kPong) {
     if (header.id == kProbeId) peer_.OnPong();
-    return true;
+    return;
   }
   if (state_ == State::kUp && lane == kStreamLane) {
     const auto streams = streams_;
     if (const std::string broken = streams->OnFrame(header, body); !broken.empty()) connection.Reject(broken);
-    return true;
+    return;
   }
   const bool greeting = state_ == State::kConnecting && lane == CHR_LANE_CONTROL && !attached_[lane];
   if (greeting && header.kind == Kind::kWelcome) {
@@ -141,13 +134,12 @@ bool Dialer::OnFrame(Connection& connection, const Header& header, const sdk::Bu
   } else if (state_ == State::kConnecting && lane != CHR_LANE_CONTROL && header.kind == Kind::kAttached) {
     OnAttached(lane);
   } else {
-    connection.Reject("a frame of kind " + std::to_string(static_cast<int>(header.kind)) + " where none is expected");
+    connection.RejectKind(header.kind);
   }
-  return true;
 }
 
 void Dialer::OnWelcome(const Welcome& welcome) {
-  if (welcome.version != kProtocolVersion) {
+  if (welcome.version < kProtocolVersionMin || welcome.version > kProtocolVersionMax) {
     return Refuse("the peer chose version " + std::to_string(welcome.version) +
                   " of the protocol, which we do not speak");
   }
@@ -178,11 +170,12 @@ void Dialer::OnAttached(size_t lane) {
   if (std::count(attached_.begin(), attached_.end(), true) != kConnections) return;
   state_ = State::kUp;
   up_since_ns_ = env_.host.MonoNs();
+  frame_lanes_ = std::make_shared<OutboundLanes>(
+      env_, static_cast<Connection::Owner&>(*this),
+      OutboundLanes::Listener{peer_.id(), found_.front(), identity_, welcome_.token, welcome_.version});
   Session session;
-  for (size_t i = 0; i < kConnections; ++i) {
-    lanes_[i]->Establish(*this, i == kStreamLane ? kStreamBodyBytesMax : 0);
-    if (i != kStreamLane) session.lanes[i] = lanes_[i]->queue();
-  }
+  for (uint32_t i = 0; i < CHR_LANE_COUNT; ++i) session.lanes[i] = frame_lanes_->Open(lanes_[i]);
+  lanes_[kStreamLane]->Establish(*this, kStreamBodyBytesMax);
   streams_ = std::make_shared<StreamMux>(env_, peer_.id(), lanes_[kStreamLane]->queue(), false);
   session.streams = streams_;
   session.max_frame_bytes = std::min(env_.settings.max_frame_bytes, welcome_.max_frame_bytes);
@@ -191,15 +184,11 @@ void Dialer::OnAttached(size_t lane) {
 
 // --- the end of an attempt, or of the session ------------------------------------------------------------------------
 
-void Dialer::OnLost(Connection& connection, const Loss& loss) {
-  if (LaneOf(connection) == kConnections) return;
+void Dialer::OnLost(Connection&, const Loss& loss) {
   Fail(state_ == State::kUp ? loss : Loss{loss.status, Named(loss.why)});
 }
 
-void Dialer::OnRoom(Connection& connection) {
-  const size_t lane = LaneOf(connection);
-  if (state_ == State::kUp && lane < kStreamLane) peer_.OnRoom(static_cast<uint32_t>(lane));
-}
+void Dialer::OnRoom(uint32_t lane) { peer_.OnRoom(lane); }
 
 void Dialer::Fail(const Loss& loss) {
   const bool was_up = state_ == State::kUp;
@@ -226,6 +215,8 @@ void Dialer::Fail(const Loss& loss) {
 void Dialer::CloseAll() {
   pause_.cancel();
   answer_.reset();
+  if (frame_lanes_ != nullptr) frame_lanes_->Close();
+  frame_lanes_.reset();
   for (auto& socket : connecting_) {
     error_code ignored;
     if (socket != nullptr) socket->close(ignored);

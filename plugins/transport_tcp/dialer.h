@@ -9,6 +9,7 @@
 #include <string>
 
 #include "plugins/transport_tcp/connection.h"
+#include "plugins/transport_tcp/outbound_lanes.h"
 #include "plugins/transport_tcp/peer.h"
 #include "plugins/transport_tcp/resolve.h"
 
@@ -28,9 +29,9 @@ class Dialer final : private Connection::Owner, public std::enable_shared_from_t
  private:
   enum class State { kStopped, kWaiting, kLookingUp, kConnecting, kUp };
 
-  bool OnFrame(Connection& connection, const Header& header, const sdk::Buffer& body) override;
+  void OnFrame(Connection& connection, const Header& header, const sdk::Buffer& body) override;
   void OnLost(Connection& connection, const Loss& loss) override;
-  void OnRoom(Connection& connection) override;
+  void OnRoom(uint32_t lane) override;
 
   void Attempt();
   void OnFound(const Endpoints& found, const std::string& why);
@@ -64,6 +65,7 @@ class Dialer final : private Connection::Owner, public std::enable_shared_from_t
   Endpoints found_;  // where the first connection got through
   Welcome welcome_;
   std::string identity_;
+  std::shared_ptr<OutboundLanes> frame_lanes_;
   std::shared_ptr<StreamMux> streams_;
   std::shared_ptr<Connection> leaving_;  // carries a refusal
 };

@@ -17,6 +17,8 @@
 
 #include "plugins/transport_common/reports.h"
 #include "plugins/transport_tcp/io_threads.h"
+#include "plugins/transport_tcp/scaling.h"
+#include "plugins/transport_tcp/sender_count.h"
 #include "plugins/transport_tcp/settings.h"
 
 namespace chronik_transport_tcp {
@@ -33,7 +35,8 @@ struct Env {
         sink(the_sink),
         settings(ReadSettings(the_host)),
         counters(the_host, "chronik_transport_tcp"),
-        log(the_host) {}
+        log(the_host),
+        scaling{.io_threads = static_cast<size_t>(the_host.GetInt("io_threads"))} {}
 
   // Runs `fn` on the loop, later; nothing runs once the loop has ended. [any]
   template <class Fn>
@@ -43,6 +46,7 @@ struct Env {
 
   // For one new connection; NULL with tls = off.
   std::shared_ptr<Tls> CurrentTls() { return tls ? tls->Get() : nullptr; }
+  std::shared_ptr<Tls> DiallingTls() { return settings.tls.dials_tls() ? CurrentTls() : nullptr; }
 
   sdk::Host& host;
   const sdk::TransportSink sink;
@@ -52,7 +56,9 @@ struct Env {
   std::shared_ptr<Resolver> resolver;
   std::optional<sdk::Reloadable<Tls>> tls;         // none with tls = off
   std::mt19937_64 random{std::random_device{}()};  // the loop's: jitter; tokens come from OpenSSL
-  IoThreads io_threads;
+  SenderCount senders;
+  Scaling scaling;  // the loop's
+  IoThreads io_threads{log};
   boost::asio::io_context loop{1};  // last: what its queue holds refers to the rest
 };
 

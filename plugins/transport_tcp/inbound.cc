@@ -10,6 +10,8 @@ namespace chronik_transport_tcp {
 namespace {
 
 constexpr size_t kStreamBodyBytesMax = std::max(kStreamWriteBytesMax, kStreamHeaderBytesMax);
+// The early frames of a lane: enough for each of its stripes to be a turn ahead.
+constexpr uint64_t kReorderBytesMax = kStripesMax * kTurnBytes;
 
 // Whoever knows the token may add connections to the session.
 Token NewToken() {
@@ -31,25 +33,39 @@ InboundSession::InboundSession(Env& env, uint64_t peer, std::string identity, ui
       token_(NewToken()) {}
 
 bool InboundSession::Adopt(size_t lane, std::shared_ptr<Connection> connection) {
-  if (lanes_[lane] != nullptr || closed_) return false;
+  if (first_connections_[lane] != nullptr || closed_) return false;
   connection->Establish(*this, lane == kStreamLane ? kStreamBodyBytesMax : env_.settings.max_frame_bytes);
-  lanes_[lane] = std::move(connection);
+  first_connections_[lane] = std::move(connection);
   return true;
 }
 
 bool InboundSession::has_all_lanes() const {
-  return std::all_of(lanes_.begin(), lanes_.end(), [](const auto& lane) { return lane != nullptr; });
+  return std::ranges::all_of(first_connections_, [](const auto& lane) { return lane != nullptr; });
 }
 
 void InboundSession::Complete() {
   complete_ = true;
-  streams_ = std::make_shared<StreamMux>(env_, peer_, lanes_[kStreamLane]->queue(), true);
+  streams_ = std::make_shared<StreamMux>(env_, peer_, first_connections_[kStreamLane]->queue(), true);
+  const uint64_t window_bytes = std::min(kReorderBytesMax, env_.settings.max_queued_bytes);
+  for (uint32_t lane = 0; lane < CHR_LANE_COUNT; ++lane) {
+    lanes_.push_back({std::make_shared<Inlet>(env_.sink, peer_, lane, window_bytes), Stripes(env_)});
+    AddStripe(lane, first_connections_[lane]);
+  }
 }
 
-void InboundSession::Resume(uint32_t lane) {
-  const auto self = shared_from_this();
-  if (lanes_[lane] != nullptr) lanes_[lane]->Resume();
+bool InboundSession::TakesStripe(size_t lane) const {
+  return lane < lanes_.size() && lanes_[lane].stripes.size() < kStripesMax;
 }
+
+void InboundSession::AddStripe(size_t lane, std::shared_ptr<Connection> connection) {
+  auto& [inlet, stripes] = lanes_[lane];
+  connection->Establish(*this, env_.settings.max_frame_bytes);
+  connection->ReadInto(inlet);
+  stripes.Add(std::move(connection));
+  stripes.Spread(inlet->work(), env_.host.MonoNs());
+}
+
+void InboundSession::Resume(uint32_t lane) { lanes_[lane].inlet->Resume(); }
 
 void InboundSession::Tick(uint64_t now_ns) {
   const auto self = shared_from_this();
@@ -58,41 +74,36 @@ void InboundSession::Tick(uint64_t now_ns) {
     Close(loss);
     return lost_(*this, loss);
   }
-  for (size_t lane = 0; lane < kConnections && !closed_; ++lane) {
-    const auto connection = lanes_[lane];
-    if (connection != nullptr) connection->Tick(now_ns);
+  for (auto& [inlet, stripes] : lanes_) {
+    stripes.Spread(inlet->work(), now_ns);
+    stripes.Tick(now_ns);
+  }
+  for (size_t lane = lanes_.size(); lane < kConnections; ++lane) {
+    if (first_connections_[lane] != nullptr) first_connections_[lane]->Tick(now_ns);
   }
 }
 
 void InboundSession::Close(const Loss& loss) {
   if (std::exchange(closed_, true)) return;
-  for (const auto& connection : lanes_) {
+  for (auto& [inlet, stripes] : lanes_) {
+    inlet->Close();
+    stripes.Close();
+  }
+  for (const auto& connection : first_connections_) {
     if (connection != nullptr) connection->Close();
   }
   if (streams_ != nullptr) streams_->CloseAll(loss.status, loss.why);
 }
 
-bool InboundSession::OnFrame(Connection& connection, const Header& header, const sdk::Buffer& body) {
+void InboundSession::OnFrame(Connection& connection, const Header& header, const sdk::Buffer& body) {
   const auto self = shared_from_this();
-  const auto at =
-      std::find_if(lanes_.begin(), lanes_.end(), [&](const auto& lane) { return lane.get() == &connection; });
-  const auto lane = static_cast<uint32_t>(at - lanes_.begin());
-  if (header.kind == Kind::kPong) return true;
+  if (header.kind == Kind::kPong) return;
   if (header.kind == Kind::kRefuse && !complete_) {
     const auto ending = DecodeEnding(body.bytes());
-    OnLost(connection, {CHR_E_DENIED, "refused by the peer: " + (ending ? ending->text : std::string())});
-    return true;
+    return OnLost(connection, {CHR_E_DENIED, "refused by the peer: " + (ending ? ending->text : std::string())});
   }
-  if (complete_ && lane == kStreamLane) {
-    if (const std::string broken = streams_->OnFrame(header, body); !broken.empty()) connection.Reject(broken);
-    return true;
-  }
-  if (!complete_ || header.kind != Kind::kFrame || body.size() == 0) {
-    connection.Reject("a frame of kind " + std::to_string(static_cast<int>(header.kind)) + " where none is expected");
-    return true;
-  }
-  const chr_buf view = body.View();
-  return env_.sink.Frame(peer_, lane, {&view, 1}) != CHR_E_BUSY;
+  if (!complete_ || &connection != first_connections_[kStreamLane].get()) return connection.RejectKind(header.kind);
+  if (const std::string broken = streams_->OnFrame(header, body); !broken.empty()) connection.Reject(broken);
 }
 
 void InboundSession::OnLost(Connection&, const Loss& loss) {

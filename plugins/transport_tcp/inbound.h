@@ -6,9 +6,11 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "plugins/transport_tcp/connection.h"
 #include "plugins/transport_tcp/peer.h"
+#include "plugins/transport_tcp/stripes.h"
 
 namespace chronik_transport_tcp {
 
@@ -31,14 +33,22 @@ class InboundSession final : private Connection::Owner, public std::enable_share
   bool has_all_lanes() const;
   // Frames are delivered from here on.
   void Complete();
+  // For a complete session: further connections of a lane of frames.
+  bool TakesStripe(size_t lane) const;
+  void AddStripe(size_t lane, std::shared_ptr<Connection> connection);
   void Resume(uint32_t lane);
   void Tick(uint64_t now_ns);
   void Close(const Loss& loss);
 
  private:
-  bool OnFrame(Connection& connection, const Header& header, const sdk::Buffer& body) override;
+  struct Lane {
+    std::shared_ptr<Inlet> inlet;
+    Stripes stripes;
+  };
+
+  void OnFrame(Connection& connection, const Header& header, const sdk::Buffer& body) override;
   void OnLost(Connection& connection, const Loss& loss) override;
-  void OnRoom(Connection&) override {}
+  void OnRoom(uint32_t) override {}
 
   Env& env_;
   const uint64_t peer_;
@@ -48,7 +58,8 @@ class InboundSession final : private Connection::Owner, public std::enable_share
   Token token_;
   bool complete_ = false;
   bool closed_ = false;
-  std::array<std::shared_ptr<Connection>, kConnections> lanes_;
+  std::array<std::shared_ptr<Connection>, kConnections> first_connections_;
+  std::vector<Lane> lanes_;  // those of frames, once complete
   std::shared_ptr<StreamMux> streams_;
 };
 

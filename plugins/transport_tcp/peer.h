@@ -11,20 +11,20 @@
 #include "plugins/transport_common/peer_status.h"
 #include "plugins/transport_common/peer_table.h"
 #include "plugins/transport_tcp/env.h"
-#include "plugins/transport_tcp/send_queue.h"
+#include "plugins/transport_tcp/outlet.h"
 #include "plugins/transport_tcp/stream.h"
 
 namespace chronik_transport_tcp {
 
 class Dialer;
 
-// Three lanes of frames and one of streams; each has a connection of its own.
+// Three lanes of frames and one of streams; each begins with a connection of its own.
 inline constexpr size_t kStreamLane = CHR_LANE_COUNT;
 inline constexpr size_t kConnections = CHR_LANE_COUNT + 1;
 
 // What a dialled session offers to senders.
 struct Session {
-  std::array<std::shared_ptr<SendQueue>, CHR_LANE_COUNT> lanes;
+  std::array<std::shared_ptr<Outlet>, CHR_LANE_COUNT> lanes;
   std::shared_ptr<StreamMux> streams;
   uint32_t max_frame_bytes = 0;  // what both ends take
 };

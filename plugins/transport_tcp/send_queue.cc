@@ -29,19 +29,27 @@ sdk::Buffer CopyOf(const void* data, size_t size) {
 }
 
 OutFrame Sealed(Kind kind, uint64_t id, std::vector<sdk::Buffer> body, bool checksum) {
-  OutFrame frame;
   Header header{.kind = kind, .has_body_crc = checksum, .id = id};
   for (const sdk::Buffer& part : body) {
-    frame.body_bytes += part.size();
+    header.body_bytes += static_cast<uint32_t>(part.size());
     if (checksum) header.body_crc = Crc32c(part.bytes(), header.body_crc);
   }
-  header.body_bytes = static_cast<uint32_t>(frame.body_bytes);
-  frame.header = EncodeHeader(header);
-  frame.body = std::move(body);
-  return frame;
+  return {header, std::move(body), nullptr};
 }
 
 }  // namespace
+
+void TakeBatch(std::deque<OutFrame>& from, std::vector<OutFrame>& batch) {
+  constexpr size_t kTurnFrames = 64;
+  size_t bytes = 0;
+  for (const OutFrame& frame : batch) bytes += kHeaderBytes + frame.header.body_bytes;
+  while (!from.empty() && batch.size() < kTurnFrames) {
+    bytes += kHeaderBytes + from.front().header.body_bytes;
+    if (!batch.empty() && bytes > kTurnBytes) return;
+    batch.push_back(std::move(from.front()));
+    from.pop_front();
+  }
+}
 
 size_t TotalBytes(std::span<const chr_buf> bufs) {
   size_t bytes = 0;
@@ -65,22 +73,13 @@ OutFrame MakeFrame(Kind kind, uint64_t id, std::string_view body) {
   return Sealed(kind, id, std::move(parts), true);
 }
 
-chr_status SendQueue::Push(OutFrame frame) { return Append(frames_, std::move(frame), true); }
-chr_status SendQueue::PushLast(OutFrame frame) { return Append(frames_, std::move(frame), false); }
-chr_status SendQueue::PushUrgent(OutFrame frame) { return Append(urgent_, std::move(frame), false); }
+chr_status SendQueue::Push(OutFrame frame) { return Append(frames_, std::move(frame)); }
+chr_status SendQueue::PushUrgent(OutFrame frame) { return Append(urgent_, std::move(frame)); }
 
-chr_status SendQueue::Append(std::deque<OutFrame>& queue, OutFrame frame, bool counted) {
+chr_status SendQueue::Append(std::deque<OutFrame>& queue, OutFrame frame) {
   {
     const std::scoped_lock lock(mutex_);
     if (closed_) return CHR_E_CLOSED;
-    if (counted) {
-      if (queued_bytes_ > 0 && queued_bytes_ + frame.cost_bytes() > max_bytes_) {
-        refused_ = true;
-        return CHR_E_BUSY;
-      }
-      queued_bytes_ += frame.cost_bytes();
-    }
-    frame.counted = counted;
     queue.push_back(std::move(frame));
     if (std::exchange(awake_, true)) return CHR_OK;
   }
@@ -93,27 +92,11 @@ size_t SendQueue::urgent_count() const {
   return urgent_.size();
 }
 
-void SendQueue::Take(size_t max_bytes, size_t max_frames, std::vector<OutFrame>& out) {
+void SendQueue::Take(std::vector<OutFrame>& out) {
   const std::scoped_lock lock(mutex_);
-  size_t bytes = 0;
-  while (out.size() < max_frames && bytes < max_bytes) {
-    std::deque<OutFrame>& from = urgent_.empty() ? frames_ : urgent_;
-    if (from.empty()) break;
-    const size_t next = from.front().body_bytes + kHeaderBytes;
-    if (!out.empty() && bytes + next > max_bytes) break;
-    bytes += next;
-    out.push_back(std::move(from.front()));
-    from.pop_front();
-  }
+  TakeBatch(urgent_, out);
+  if (urgent_.empty()) TakeBatch(frames_, out);
   if (out.empty()) awake_ = false;
-}
-
-bool SendQueue::Written(std::span<const OutFrame> frames) {
-  const std::scoped_lock lock(mutex_);
-  for (const OutFrame& frame : frames) {
-    if (frame.counted) queued_bytes_ -= frame.cost_bytes();
-  }
-  return !closed_ && queued_bytes_ <= max_bytes_ / 2 && std::exchange(refused_, false);
 }
 
 void SendQueue::Drop(const Stream& stream) {
@@ -122,7 +105,6 @@ void SendQueue::Drop(const Stream& stream) {
   std::deque<OutFrame> kept;
   for (OutFrame& frame : frames_) {
     const bool mine = frame.stream.get() == &stream;
-    if (mine && frame.counted) queued_bytes_ -= frame.cost_bytes();
     (mine ? dropped : kept).push_back(std::move(frame));
   }
   frames_ = std::move(kept);

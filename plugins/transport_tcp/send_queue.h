@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What waits to be written on one connection: filled by any thread, emptied by the loop, bounded in bytes.
+// The frames of the protocol and of streams that wait to be written on one connection. Their senders bound them. [any]
 #pragma once
 
 #include <cstdint>
@@ -20,17 +20,19 @@ namespace chronik_transport_tcp {
 
 class Stream;
 
-struct OutFrame {
-  HeaderBytes header{};
-  std::vector<chronik::sdk::Buffer> body;
-  size_t body_bytes = 0;
-  std::shared_ptr<Stream> stream;  // whose data this is, if it is a stream's
-  bool counted = false;            // against the queue's bound
+// A connection reads or writes no more at once, so that no lane waits long for another on the same thread.
+inline constexpr size_t kTurnBytes = 256 << 10;
 
-  // What the frame is counted as: a queue of tiny frames holds more memory than their bytes.
-  size_t cost_bytes() const { return body_bytes + 128; }
+struct OutFrame {
+  Header header;
+  std::vector<chronik::sdk::Buffer> body;
+  std::shared_ptr<Stream> stream;  // whose data this is, if it is a stream's
+
+  size_t cost_bytes() const { return header.body_bytes + kFrameCostBytes; }
 };
 
+// Moves frames to `batch` until it has enough for a turn. An empty batch takes a frame of any size.
+void TakeBatch(std::deque<OutFrame>& from, std::vector<OutFrame>& batch);
 size_t TotalBytes(std::span<const chr_buf> bufs);
 // Buffers with an owner are retained, others copied.
 OutFrame MakeFrame(Kind kind, uint64_t id, std::span<const chr_buf> bufs, bool checksum);
@@ -39,34 +41,26 @@ OutFrame MakeFrame(Kind kind, uint64_t id, std::string_view body);
 class SendQueue {
  public:
   // `wake` is called, on the pushing thread and without a lock, when something is there to be taken after nothing was.
-  SendQueue(uint64_t max_bytes, std::function<void()> wake) : max_bytes_(max_bytes), wake_(std::move(wake)) {}
+  explicit SendQueue(std::function<void()> wake) : wake_(std::move(wake)) {}
 
-  // CHR_E_BUSY: full; the loop will be told by Written when there is room. CHR_E_CLOSED after Close. [any]
+  // Both return CHR_E_CLOSED after Close. An urgent frame overtakes the others.
   chr_status Push(OutFrame frame);
-  // For small frames of the protocol, which are not bounded here: behind everything that Push queued, or before it.
-  // [any]
-  chr_status PushLast(OutFrame frame);
   chr_status PushUrgent(OutFrame frame);
   size_t urgent_count() const;
 
-  // The loop: moves up to `max_bytes` of frames, at least one, to `out`. Empty: the next push wakes again.
-  void Take(size_t max_bytes, size_t max_frames, std::vector<OutFrame>& out);
-  // The loop: these have been written. Whether a refused sender may be told that there is room.
-  bool Written(std::span<const OutFrame> frames);
-  // Removes what is queued of a stream. [any]
+  // Moves one batch to `out`. If that stays empty, the next push wakes again.
+  void Take(std::vector<OutFrame>& out);
+  // Removes what is queued of a stream.
   void Drop(const Stream& stream);
   void Close();
 
  private:
-  chr_status Append(std::deque<OutFrame>& queue, OutFrame frame, bool counted);
+  chr_status Append(std::deque<OutFrame>& queue, OutFrame frame);
 
-  const uint64_t max_bytes_;
   const std::function<void()> wake_;
   mutable std::mutex mutex_;
   std::deque<OutFrame> urgent_;
   std::deque<OutFrame> frames_;
-  uint64_t queued_bytes_ = 0;  // of Push: not yet written
-  bool refused_ = false;       // somebody waits for room
   bool awake_ = false;
   bool closed_ = false;
 };

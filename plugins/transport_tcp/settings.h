@@ -24,8 +24,8 @@ inline constexpr chr_option kOptions[] = {
      "authenticates them.",
      0},
     {"io_threads", "int", "0", "0..256",
-     "Threads that share the reading, writing and encryption of the connections. 0: the transport's one thread does it "
-     "all, with less latency and CPU. Raise it when the thread tcp-loop fills a core.",
+     "Threads that read, write, check and encrypt the frames between nodes. 0: they start as the load grows, up to one "
+     "for every two shards. 1: the thread tcp-loop does it all. More: up to that many, whatever the load.",
      0},
     chronik::sdk::kTlsOption,
     chronik::sdk::kSecretFileOption,

@@ -66,6 +66,7 @@ class AcceptedSocket final : public Socket {
     return encrypted_ ? inner_->HandshakeFailure(ec) : refusal_;
   }
   tcp::socket& tcp_socket() override { return inner_->tcp_socket(); }
+  void CancelRead() override { inner_->CancelRead(); }
 
  private:
   void OnFirstByte(const IoDone& done) {
@@ -99,6 +100,22 @@ std::string Prepare(tcp::socket& socket) {
 void Socket::Close() {
   error_code ignored;
   tcp_socket().close(ignored);
+}
+
+void Socket::CancelRead() {
+  error_code ignored;
+  tcp_socket().cancel(ignored);
+}
+
+bool Socket::MoveTo(asio::io_context& loop) {
+  error_code ec;
+  const tcp protocol = tcp_socket().local_endpoint(ec).protocol();
+  tcp::socket moved(loop);
+  if (!ec) moved.assign(protocol, tcp_socket().native_handle(), ec);
+  if (ec) return false;
+  static_cast<void>(tcp_socket().release());
+  tcp_socket() = std::move(moved);
+  return true;
 }
 
 std::unique_ptr<Socket> MakeDialledSocket(tcp::socket socket, std::shared_ptr<Tls> tls) {

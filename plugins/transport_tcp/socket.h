@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// A connected TCP socket, plain or under TLS, behind one face. One read and one write at a time, on the loop.
+// A connected TCP socket, plain or under TLS, behind one face. One read and one write at a time, on its loop.
 #pragma once
 
 #include <array>
 #include <boost/asio/buffer.hpp>
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <functional>
 #include <memory>
@@ -34,11 +35,12 @@ class Socket {
   // After a handshake that failed with `ec`: why, in words. Empty if the peer left without sending a byte.
   virtual std::string HandshakeFailure(error_code ec) const = 0;
   virtual tcp::socket& tcp_socket() = 0;
-  // No more is read or written at once, so that no lane waits long for another.
-  virtual size_t turn_bytes() const { return 256 << 10; }
 
-  // Pending operations end with an error, later.
-  virtual void Close();
+  // Both end pending operations with an error, later. After CancelRead, which needs an idle writer, no byte is lost.
+  void Close();
+  virtual void CancelRead();
+  // Binds an idle socket to another loop. False: it stays where it is.
+  bool MoveTo(boost::asio::io_context& loop);
   std::string remote() const { return remote_; }  // for messages
 
  protected:

@@ -50,7 +50,7 @@ void Stream::Close(chr_status status) {
   }
   OutFrame end = MakeFrame(Kind::kStreamClose, id_, Encode(Ending{status, {}}));
   if (status == CHR_OK) {
-    queue_->PushLast(std::move(end));  // after everything this end wrote
+    queue_->Push(std::move(end));  // after everything this end wrote
   } else {
     queue_->Drop(*this);
     queue_->PushUrgent(std::move(end));

@@ -133,6 +133,7 @@ void TlsSocket::ContinueHandshake(IoDone done) {
 }
 
 void TlsSocket::ReadSome(Buffers into, IoDone done) {
+  read_cancelled_ = false;
   const size_t bytes = Decrypt(into);
   if (bytes > 0 || failure_) return CompleteLater(std::move(done), bytes);
   ReceiveAndDecrypt(into, std::move(done));
@@ -143,8 +144,15 @@ void TlsSocket::ReceiveAndDecrypt(Buffers into, IoDone done) {
     if (ec) return done(ec, 0);
     if (const size_t bytes = Decrypt(into); bytes > 0) return done({}, bytes);
     if (failure_) return done(failure_, 0);
+    if (read_cancelled_) return done(asio::error::operation_aborted, 0);
     ReceiveAndDecrypt(into, std::move(done));
   });
+}
+
+// The socket may have completed with a part of a record already, and the read must not go on to wait for the rest.
+void TlsSocket::CancelRead() {
+  read_cancelled_ = true;
+  Socket::CancelRead();
 }
 
 size_t TlsSocket::Decrypt(Buffers into) {

@@ -22,6 +22,7 @@ class TlsSocket final : public Socket {
   std::string Identity() const override;
   std::string HandshakeFailure(error_code ec) const override;
   tcp::socket& tcp_socket() override { return socket_; }
+  void CancelRead() override;
 
  private:
   using Buffers = std::array<boost::asio::mutable_buffer, 2>;
@@ -44,6 +45,7 @@ class TlsSocket final : public Socket {
   const std::unique_ptr<SSL, decltype(&SSL_free)> ssl_;
   std::unique_ptr<BIO, decltype(&BIO_free)> network_{nullptr, &BIO_free};  // the outer half of ssl_'s BIO pair
   error_code failure_;                                                     // of OpenSSL; it is final
+  bool read_cancelled_ = false;
 };
 
 }  // namespace chronik_transport_tcp

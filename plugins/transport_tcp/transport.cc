@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <boost/asio/executor_work_guard.hpp>
-#include <exception>
 #include <functional>
 #include <future>
 #include <optional>
@@ -43,9 +42,7 @@ struct TcpTransport::Running {
 
   void Start() {
     acceptor.Listen();
-    env.io_threads.Start(static_cast<size_t>(env.host.GetInt("io_threads")),
-                         [this](auto& loop) { Run(loop, "tcp-io"); });
-    thread = sdk::StartThread([this] { Run(env.loop, "tcp-loop"); });
+    thread = sdk::StartThread([this] { RunLoop(env.loop, "tcp-loop", env.log); });
     timer = env.host.StartTimer(
         TickNs(env.settings), TickNs(env.settings),
         [](void* arg) noexcept {
@@ -69,23 +66,14 @@ struct TcpTransport::Running {
     env.io_threads.Stop();
   }
 
-  void Run(boost::asio::io_context& loop, const char* name) noexcept {
-    ::pthread_setname_np(::pthread_self(), name);
-    for (;;) {
-      try {
-        loop.run();
-        return;
-      } catch (const std::exception& e) {  // out of memory: what was being done is lost, timeouts find what hangs
-        env.log.Warn(std::string("the transport gave up an operation: ") + e.what());
-      }
-    }
-  }
-
   void Tick() {
     tick_posted.store(false);
     const uint64_t now_ns = env.host.MonoNs();
+    const auto all = peers.All();
+    env.scaling.peers = all.size();
+    env.scaling.senders = env.senders.count();
     acceptor.Tick(now_ns);
-    for (const auto& peer : peers.All()) peer->Tick(now_ns);
+    for (const auto& peer : all) peer->Tick(now_ns);
   }
 
   // Runs `fn` on the loop and waits for it; from the loop itself it only posts.
@@ -139,7 +127,10 @@ void TcpTransport::SetPeer(uint64_t id, std::string_view text) {
   }
   const sdk::Address address = sdk::ParseAddress("the address of peer " + std::to_string(id), text, CHR_E_INVALID);
   const auto peer = running_->peers.FindOrAdd(running_->env, id);
-  running_->RunOnLoop([&, peer, address] { peer->Dial(address); });
+  running_->RunOnLoop([&, peer, address] {
+    running_->env.scaling.peers = running_->peers.All().size();
+    peer->Dial(address);
+  });
 }
 
 void TcpTransport::RemovePeer(uint64_t id) {
@@ -152,6 +143,7 @@ void TcpTransport::RemovePeer(uint64_t id) {
 chr_status TcpTransport::Send(uint64_t id, uint32_t lane, std::span<const chr_buf> bufs) {
   if (lane >= CHR_LANE_COUNT) return CHR_E_INVALID;
   if (running_ == nullptr) return CHR_E_CLOSED;
+  running_->env.senders.NoteThisThread();
   const auto peer = running_->peers.Find(id);
   return peer == nullptr ? CHR_E_NOT_FOUND : peer->Send(lane, bufs);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The transport: its thread, its peers, and the calls of the host.
+// The transport: its loop, its peers, and the calls of the host.
 #pragma once
 
 #include <atomic>

@@ -12,7 +12,12 @@
 
 namespace chronik_transport_tcp {
 
-inline constexpr uint16_t kProtocolVersion = 1;
+inline constexpr uint16_t kProtocolVersionMin = 1;
+inline constexpr uint16_t kProtocolVersionMax = 2;
+inline constexpr uint16_t kStripesVersion = 2;  // from here on a lane may have several connections
+inline constexpr size_t kStripesMax = 16;       // connections of one lane
+// Added to the bytes of a frame that is held: tiny frames take more memory than their bytes.
+inline constexpr size_t kFrameCostBytes = 128;
 inline constexpr size_t kHeaderBytes = 24;
 inline constexpr size_t kHelloBytesMax = 4096;     // the host's part of a greeting
 inline constexpr size_t kGreetingBytesMax = 4224;  // the longest body before a connection is accepted
@@ -25,7 +30,7 @@ enum class Kind : uint8_t {
   kHello = 1,    // dialler: who I am, whom I want
   kWelcome = 2,  // listener: who I am, and the token that attaches more connections
   kRefuse = 3,   // either: why not; the connection ends
-  kAttach = 4,   // dialler: this connection carries a further lane of the session of that token
+  kAttach = 4,   // dialler: this connection carries a further lane or stripe of the session of that token
   kAttached = 5,
   kPing = 6,  // answered by a pong with the same id
   kPong = 7,  // id 0: nobody asked, a sign of life
@@ -41,7 +46,7 @@ struct Header {
   bool has_body_crc = false;
   uint32_t body_bytes = 0;
   uint32_t body_crc = 0;
-  uint64_t id = 0;  // of a stream, or of a ping
+  uint64_t id = 0;  // of a stream or a ping; the number of a frame in its lane
 
   bool operator==(const Header&) const = default;
 };
@@ -56,8 +61,8 @@ std::optional<Header> DecodeHeader(std::span<const std::byte, kHeaderBytes> byte
 using Token = std::array<std::byte, kTokenBytes>;
 
 struct Hello {
-  uint16_t version_min = kProtocolVersion;
-  uint16_t version_max = kProtocolVersion;
+  uint16_t version_min = kProtocolVersionMin;
+  uint16_t version_max = kProtocolVersionMax;
   uint64_t node_id = 0;
   uint64_t wanted_id = 0;        // the node that the dialler believes to find here
   uint32_t max_frame_bytes = 0;  // what the dialler takes
@@ -66,7 +71,7 @@ struct Hello {
   bool operator==(const Hello&) const = default;
 };
 struct Welcome {
-  uint16_t version = kProtocolVersion;
+  uint16_t version = kProtocolVersionMax;
   uint64_t node_id = 0;
   uint32_t max_frame_bytes = 0;
   Token token{};
