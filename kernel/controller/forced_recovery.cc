@@ -19,8 +19,7 @@ constexpr std::chrono::seconds kRecoveredElectionTimeout{10};
 Status CheckReplica(const replica::Replica& replica, const planner::RecoveryRequest& request) {
   const raft::RaftGroup* const raft = replica.raft();
   if (raft == nullptr) return Error{ErrorCode::kOverloaded, "the replica is starting"};
-  return planner::CheckRecovery(
-      request, {raft->configuration(), raft->last_index(), replica.log_end_offset(), raft->is_below_floor()});
+  return planner::CheckRecovery(request, {raft->configuration(), raft->last_index(), replica.log_end_offset()});
 }
 
 cluster::LogEnd EndOf(const replica::Replica& replica) {

@@ -29,12 +29,6 @@ Status CheckRecovery(const RecoveryRequest& request, const Survivor& survivor) {
       members.empty() ? "this node's replica does not know the group's members"
                       : "it has replicas on nodes " + NodesOf(members) + "; left with their data: " + NodesOf(left);
   if (raft::QuorumHolds(survivor.configuration, is_present)) {
-    if (survivor.below_floor && left.size() < members.size()) {
-      return Error{ErrorCode::kElectionNotNeeded,
-                   who +
-                       ". That is a majority, but it waits for the others, which may have records that it has lost. "
-                       "Start them, or decommission them"};
-    }
     return Error{ErrorCode::kElectionNotNeeded,
                  who +
                      ". That is a majority, which elects a leader by itself; a node whose replica is beyond repair "

@@ -23,7 +23,6 @@ struct Survivor {
   raft::Configuration configuration;
   LogIndex last_index;
   Offset log_end_offset;
-  bool below_floor = false;
 };
 
 // kElectionNotNeeded if a majority is present. Without accept_loss always an error, which describes what would be lost.

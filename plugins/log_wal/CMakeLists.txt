@@ -5,7 +5,7 @@ chronik_library(log_wal_core
     packed.cc parallel_loop.cc posix_file_system.cc read_cache.cc reader.cc recovery.cc rewrite.cc segment.cc segment_appender.cc
     eraser.cc lane_table.cc segment_copier.cc segment_loader.cc staging_pool.cc store.cc submit.cc trash.cc
     ballast.cc early_references.cc flipped_bit.cc found_journal.cc frame_salvage.cc gatherer.cc salvaged_file.cc
-    journal_writer.cc sync_threads.cc
+    journal_writer.cc receipts.cc sync_threads.cc
   PUBLIC chronik_interfaces isal zstd Threads::Threads)
 set_target_properties(log_wal_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 chronik_plugin(log_wal SOURCES plugin.cc LIBS log_wal_core)

@@ -154,6 +154,20 @@ TEST_F(DamageTest, NoSectorOfACompletedLastCommitPassesForTorn) {
   }
 }
 
+TEST_F(DamageTest, AJournalThatHasLostItsWholeEndIsRefused) {
+  ASSERT_TRUE(rig_->Open(1).ok());
+  for (int i = 0; i < 3; ++i) Append(1, 1);
+  Kill();
+  std::string content = disk_->Content(Journal().back());
+  std::fill(content.begin() + static_cast<ptrdiff_t>(Frames(Journal().back()).at(1)), content.end(), '\0');
+  disk_->Put(Journal().back(), content);
+  EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
+  RemoveReceipt();
+  Boot();
+  ASSERT_TRUE(rig_->Open(1, 0, false).ok());
+  EXPECT_EQ(rig_->group(1).state.last_index, 1U);
+}
+
 TEST_F(DamageTest, NoOlderCheckpointStandsInForADamagedOne) {
   ASSERT_TRUE(rig_->Open(1).ok());
   for (const char* blob : {"the older one", "the newer one"}) ASSERT_EQ(rig_->Wait(rig_->Checkpoint(1, blob)), CHR_OK);

@@ -38,6 +38,8 @@ class File {
   }
   // WriteAt for bytes that are synced next: the disk starts on each piece while the following one is copied.
   virtual int WriteEagerly(uint64_t position, std::vector<iovec>& parts) { return WriteAt(position, parts); }
+  // WriteAt through the page cache, also for a file that otherwise bypasses it.
+  virtual int WriteCached(uint64_t position, std::vector<iovec>& parts) { return WriteAt(position, parts); }
   // Reads exactly `size` bytes; ENODATA at the end of the file.
   virtual int ReadAt(uint64_t position, void* out, size_t size) = 0;
   // The same bytes without a copy, or none; see locked_mapping.h.

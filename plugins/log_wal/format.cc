@@ -10,10 +10,9 @@
 namespace chronik_log_wal {
 namespace {
 
-constexpr uint32_t kGapBit = 1u << 31;          // in `size`
-constexpr uint32_t kFileMagic = 0x4a524843;     // "CHRJ"
-constexpr uint32_t kFrameMagic = 0x46524843;    // "CHRF"
-constexpr uint32_t kReceiptMagic = 0x52524843;  // "CHRR"
+constexpr uint32_t kGapBit = 1u << 31;        // in `size`
+constexpr uint32_t kFileMagic = 0x4a524843;   // "CHRJ"
+constexpr uint32_t kFrameMagic = 0x46524843;  // "CHRF"
 constexpr uint32_t kHasHardState = 1;
 constexpr uint32_t kCreates = 2;
 constexpr uint32_t kEarly = 4;
@@ -148,26 +147,6 @@ std::optional<FrameHeader> DecodeFrameHeader(const uint8_t* in, uint64_t file_id
   std::memcpy(&crc, in + kFrameHeaderBytes - 4, sizeof crc);
   if (h.file_id != file_id || crc != Crc32c(in, kFrameHeaderBytes - 4)) return std::nullopt;
   return h;
-}
-
-std::string EncodeReceipt(uint64_t file_id, uint64_t durable_sequence) {
-  ByteWriter w;
-  w.Put(kReceiptMagic);
-  w.Put(file_id);
-  w.Put(durable_sequence);
-  w.Put(Crc32c(w.out().data(), w.out().size()));
-  w.out().resize(kFrameAlign, '\0');
-  return std::move(w.out());
-}
-
-uint64_t DecodeDurableSequence(const uint8_t* in, uint64_t file_id) {
-  constexpr size_t kCheckedBytes = 20;
-  if (const auto frame = DecodeFrameHeader(in, file_id))
-    return frame->durable_sequence < frame->sequence ? frame->durable_sequence : 0;
-  ByteReader r(in, kFrameHeaderBytes);
-  if (r.Get<uint32_t>() != kReceiptMagic || r.Get<uint64_t>() != file_id) return 0;
-  const auto durable_sequence = r.Get<uint64_t>();
-  return r.Get<uint32_t>() == Crc32c(in, kCheckedBytes) ? durable_sequence : 0;
 }
 
 void EntryMeta::BeginAt(uint64_t first, int64_t offset) {

@@ -59,12 +59,6 @@ struct FrameHeader {
 void EncodeFrameHeader(const FrameHeader& header, uint8_t* out);
 std::optional<FrameHeader> DecodeFrameHeader(const uint8_t* in, uint64_t file_id);
 
-// A receipt says that the frames up to `durable_sequence` were synced. It fills the first block of the next frame until
-// that is written.
-std::string EncodeReceipt(uint64_t file_id, uint64_t durable_sequence);
-// The frame up to which a receipt or a frame's header proves the journal durable. 0: `in` is neither.
-uint64_t DecodeDurableSequence(const uint8_t* in, uint64_t file_id);
-
 enum class RecordType : uint32_t {
   kAppend = 1,
   kTruncatePrefix = 2,

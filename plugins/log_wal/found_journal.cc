@@ -130,8 +130,8 @@ Failure FoundJournal::CheckPayloads(const std::vector<Record>& records, const Pa
   return {};
 }
 
-// Frames and receipts tell up to where the journal was synced when they were written. If they cover the frame at `end`,
-// damage to it is no torn write. One search serves all later frames too.
+// A frame tells up to where the journal was synced when it was written. If that covers the frame at `end`, damage to it
+// is no torn write. One search serves all later frames too.
 Failure FoundJournal::FindOutIfSynced(bool* was_synced) {
   if (!proven_) {
     uint64_t proven = 0;
@@ -139,8 +139,10 @@ Failure FoundJournal::FindOutIfSynced(bool* was_synced) {
     for (uint64_t from = end; from < file.size; from += block.size()) {
       const uint64_t bytes = std::min<uint64_t>(block.size(), file.size - from);
       if (const int error = reader_->ReadAt(from, block.writable(), bytes)) return Io(file.path, error);
-      for (uint64_t at = 0; at + kFrameHeaderBytes <= bytes; at += kFrameAlign)
-        proven = std::max(proven, DecodeDurableSequence(block.data() + at, file.header.file_id));
+      for (uint64_t at = 0; at + kFrameHeaderBytes <= bytes; at += kFrameAlign) {
+        const auto header = DecodeFrameHeader(block.data() + at, file.header.file_id);
+        if (header && header->durable_sequence < header->sequence) proven = std::max(proven, header->durable_sequence);
+      }
     }
     proven_ = proven;
   }

@@ -47,7 +47,7 @@ class FoundJournal {
   std::vector<Frame> frames;
   uint64_t end = 0;                 // position after the last frame that counts
   bool ends_in_frame = false;       // the file ends before its last frame does
-  bool lacks_synced_frame = false;  // a later frame or a receipt says that the frame at `end` was synced
+  bool lacks_synced_frame = false;  // a later frame says that the frame at `end` was synced
   bool ends_before_frame = false;   // the frame at `end` is sound, but refers to torn payloads
   std::vector<std::string> warnings;
 

@@ -91,7 +91,7 @@ bool JournalWriter::HasRoomFor(const FrameBuilder& frame, uint64_t reserve) cons
   return position_ + frame.padded_bytes() + reserve <= std::min(file_.ready, file_.size);
 }
 
-JournalWriter::Outcome JournalWriter::WriteFrame(FrameBuilder& frame, uint64_t reserve) {
+JournalWriter::Outcome JournalWriter::WriteFrame(FrameBuilder& frame, uint64_t reserve, bool cached) {
   const uint64_t bytes = frame.padded_bytes();
   if (reserve == ReserveBytes() && store_.LacksHeadroom(bytes)) return Failed("writing the journal", ENOSPC);
   const bool fits = position_ + bytes + reserve <= file_.size;
@@ -109,14 +109,13 @@ JournalWriter::Outcome JournalWriter::WriteFrame(FrameBuilder& frame, uint64_t r
   header.order = store_.NextOrder();
   std::vector<iovec> parts = frame.Finish(header);
   file_.used_since = std::min(file_.used_since, store_.pool().epoch());
-  if (const int failed = file_.file->WriteAt(position_, parts)) {
+  if (const int failed = cached ? file_.file->WriteCached(position_, parts) : file_.file->WriteAt(position_, parts)) {
     // Copy-on-write has found no room. The frame is torn, and the next one takes its place.
     if (IsFull(failed)) return Failed("writing " + file_.path, failed);
     store_.SetFatal("writing " + file_.path + ": " + std::strerror(failed));
     return {CHR_E_FATAL, "the journal cannot be written"};
   }
   position_ += bytes;
-  stated_sequence_ = durable_sequence_;
   written_bytes_ += bytes;
   should_settle_.store(
       IsWorthSettling(store_.options(), std::min(file_.size, written_bytes_ - settled_bytes_), file_.groups.size()));
@@ -134,15 +133,10 @@ void JournalWriter::Settled() {
 
 FlushMark::Frame JournalWriter::durable() const { return {{store_.run(), lane_}, durable_sequence_}; }
 
-// The receipt is not synced, and costs no write of its own if the next frame comes soon. It is a whole block, so that
-// the file system need not read the rest.
 void JournalWriter::WriteReceipt() {
-  if (CHRONIK_MUTANT(commit_without_a_receipt)) return;
-  if (stated_sequence_ == durable_sequence_ || position_ + kFrameAlign > file_.ready) return;
-  stated_sequence_ = durable_sequence_;
-  const std::string receipt = EncodeReceipt(file_.header.file_id, durable_sequence_);
-  const int error = file_.file->WriteAt(position_, receipt.data(), receipt.size());
-  if (error != 0 && !IsFull(error)) store_.SetFatal("writing " + file_.path + ": " + std::strerror(error));
+  if (std::exchange(receipted_sequence_, durable_sequence_) == durable_sequence_) return;
+  if (!CHRONIK_MUTANT(commit_without_a_receipt))
+    store_.receipts().Write(lane_, file_.header.file_id, durable_sequence_);
 }
 
 bool JournalWriter::IsSyncDue() const {

@@ -36,8 +36,8 @@ class JournalWriter {
   uint64_t ReserveBytes() const;
   // Whether WriteFrame is sure to stay in this file. Otherwise it may wait for the flusher.
   bool HasRoomFor(const FrameBuilder& frame, uint64_t reserve) const;
-  // Leaves `reserve` bytes behind the frame.
-  Outcome WriteFrame(FrameBuilder& frame, uint64_t reserve);
+  // Leaves `reserve` bytes behind the frame. `cached`: the write must not wait for the disk.
+  Outcome WriteFrame(FrameBuilder& frame, uint64_t reserve, bool cached);
   void NoteGroup(uint64_t id) { file_.groups.insert(id); }  // of a record that was written
   void NoteReferenced(uint64_t bytes) { file_.referenced_bytes += bytes; }
 
@@ -93,7 +93,7 @@ class JournalWriter {
   uint64_t durable_sequence_ = 0;
   bool unsynced_ = false;
   uint64_t synced_at_ns_ = 0;
-  uint64_t stated_sequence_ = 0;                  // the file says that the frames up to this one are durable
+  uint64_t receipted_sequence_ = 0;
   std::map<std::string, FilePtr> payload_files_;  // by path; the first descriptor sees every write-back error
   BackgroundSync background_sync_;
 };

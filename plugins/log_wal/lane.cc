@@ -310,7 +310,8 @@ Lane::Outcome Lane::Write(std::vector<Operation>& round, BulkWriter& bulk) {
     }
   }
   if (frame.record_count() > 0) {
-    if (Outcome written = AddFrame(frame, reserve, bulk); written.status < 0) return written;
+    const bool is_deferred = store_.options().sync_always && !must_sync;
+    if (Outcome written = AddFrame(frame, reserve, is_deferred, bulk); written.status < 0) return written;
     for (const Operation& operation : round) {
       if (operation.has_record && operation.status >= 0) journal_.NoteGroup(operation.group->id);
     }
@@ -324,10 +325,10 @@ Lane::Outcome Lane::Write(std::vector<Operation>& round, BulkWriter& bulk) {
 }
 
 // A change of the file may wait for the flusher, which needs the groups that `bulk` holds until their syncs end.
-Lane::Outcome Lane::AddFrame(FrameBuilder& frame, uint64_t reserve, BulkWriter& bulk) {
+Lane::Outcome Lane::AddFrame(FrameBuilder& frame, uint64_t reserve, bool cached, BulkWriter& bulk) {
   if (!journal_.HasRoomFor(frame, reserve)) bulk.AwaitSyncs();
   if (store_.fatal()) return {CHR_E_FATAL, "an earlier write failed for good"};
-  Outcome written = journal_.WriteFrame(frame, reserve);
+  Outcome written = journal_.WriteFrame(frame, reserve, cached);
   if (written.status < 0) bulk.AwaitSyncs();
   if (written.status == CHR_E_NO_SPACE && std::exchange(full_, true) && !store_.fatal()) journal_.RetireIntoReserve();
   if (written.status >= 0 && reserve == journal_.ReserveBytes()) full_ = false;

@@ -84,7 +84,7 @@ class Lane {
   void SyncPayloadsBeforeChanges(const std::vector<Operation>& round);
   bool PrepareForReferences();
   Outcome Write(std::vector<Operation>& round, BulkWriter& bulk);
-  Outcome AddFrame(FrameBuilder& frame, uint64_t reserve, BulkWriter& bulk);
+  Outcome AddFrame(FrameBuilder& frame, uint64_t reserve, bool cached, BulkWriter& bulk);
   chr_status Prepare(Operation& operation, std::string* message);
   chr_status PrepareSeal(Operation& operation);
   uint64_t LeavesFree(const Operation& operation) const;

@@ -127,6 +127,7 @@ class UncachedFile final : public PosixFile {
  public:
   UncachedFile(int fd, StagingPool& staging) : PosixFile(fd), staging_(staging) {}
   int WriteAt(uint64_t position, std::vector<iovec>& parts) override {
+    if (const int error = SetDirect(true)) return error;
     size_t bytes = 0;
     for (const iovec& part : parts) bytes += part.iov_len;
     // Lanes with little to do take no block, however many they are.
@@ -136,9 +137,20 @@ class UncachedFile final : public PosixFile {
     return WriteThrough(small, position, parts);
   }
   int WriteEagerly(uint64_t position, std::vector<iovec>& parts) override { return WriteAt(position, parts); }
+  int WriteCached(uint64_t position, std::vector<iovec>& parts) override {
+    const int error = SetDirect(false);
+    return error != 0 ? error : PosixFile::WriteAt(position, parts);
+  }
 
  private:
   static constexpr size_t kSmallBytes = 2 * kFrameAlign;
+
+  // Linux keeps the two ways coherent, as one thread at a time writes.
+  int SetDirect(bool direct) {
+    if (direct != direct_ && ::fcntl(fd_, F_SETFL, direct ? O_DIRECT : 0) != 0) return errno;
+    direct_ = direct;
+    return 0;
+  }
 
   int WriteThrough(std::span<uint8_t> block, uint64_t position, std::vector<iovec>& parts) {
     size_t filled = 0;
@@ -162,6 +174,7 @@ class UncachedFile final : public PosixFile {
   }
 
   StagingPool& staging_;
+  bool direct_ = true;
 };
 
 // False on a disk whose sectors are larger than kFrameAlign. Linux before 6.1 does not say.

@@ -15,6 +15,7 @@ namespace chronik_log_wal {
 
 Failure Recovery::Run() {
   if (Failure f = ReadMark(); !f.ok()) return f;
+  receipts_ = store_.receipts().Read();
   if (Failure f = ReadFiles(); !f.ok()) return f;
   if (Failure f = CheckChains(); !f.ok()) return f;
   if (Failure f = CheckMark(); !f.ok()) return f;
@@ -80,6 +81,7 @@ Failure Recovery::ReadFile(const std::string& name, const std::vector<std::strin
   ++next.sequence;
   const auto mark = marked_.find({next.run, next.lane});
   uint64_t durable = mark == marked_.end() ? 0 : mark->second;
+  durable = std::max(durable, receipts_[next.file_id]);
   if (std::ranges::binary_search(names, JournalFileName(next))) durable = UINT64_MAX;  // that one began after a sync
   const auto count = [&](const Frame& frame, const std::vector<Record>& records) -> Failure {
     for (const Record& record : records) {
@@ -116,7 +118,7 @@ Failure Recovery::CheckChains() {
     const FileHeader& header = found.file.header;
     const std::string where = found.Place(found.end);
     if (found.lacks_synced_frame && !CHRONIK_MUTANT(damage_cut_like_a_torn_tail))
-      return Corrupt(where + ": a frame is damaged, and what follows it was written once it was synced");
+      return Corrupt(where + ": a frame is damaged, and frames after it were written once it was synced");
     if (i + 1 == files_.size()) continue;
     const FoundJournal& next = files_[i + 1];
     if (next.file.header.run != header.run || next.file.header.lane != header.lane) continue;
@@ -143,6 +145,8 @@ Failure Recovery::CheckMark() {
       return Corrupt(found.file.path + " at " + std::to_string(found.end) +
                      ": a frame is damaged that had reached the disk");
     }
+    if (receipts_[found.file.header.file_id] > found.last_frame())
+      return Corrupt(found.Place(found.end) + ": the last commit is missing, though it has a receipt");
     if (Failure f = CheckLength(found, mark != marked_.end() && mark->second == found.last_frame()); !f.ok()) return f;
   }
   return CheckNewestJournals();

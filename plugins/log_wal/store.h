@@ -28,6 +28,7 @@
 #include "plugins/log_wal/journal_pool.h"
 #include "plugins/log_wal/lane_table.h"
 #include "plugins/log_wal/read_cache.h"
+#include "plugins/log_wal/receipts.h"
 #include "plugins/log_wal/sync_threads.h"
 #include "plugins/log_wal/threads.h"
 
@@ -134,6 +135,7 @@ class Store {
   ReadCache& read_cache() { return read_cache_; }
   void ExpireReadsLater();
   FlushMark& mark() { return mark_; }
+  Receipts& receipts() { return receipts_; }
   SyncThreads& sync_threads() { return sync_threads_; }
   // Work that may block, on a thread of the host; Stop waits for it. False: it was not taken.
   bool PostBlocking(std::function<void()> work);
@@ -254,6 +256,7 @@ class Store {
   ReadCache read_cache_{options_.read_ahead_bytes};
   Eraser eraser_{*this};
   FlushMark mark_{*fs_, journal_directory()};
+  Receipts receipts_{*fs_, options_.directory};
   SyncThreads sync_threads_{options_.sync_threads};
 
   Mutex flush_mutex_;

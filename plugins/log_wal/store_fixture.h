@@ -86,12 +86,7 @@ class StoreTest : public testing::Test {
   }
 
   // As if the killed store had not completed its last commit.
-  void RemoveReceipt() {
-    const std::string path = Journal().back();
-    std::string content = disk_->Content(path);
-    const std::string file_id = content.substr(8, 8);
-    disk_->Put(path, content.replace(content.find("CHRR" + file_id), 4, 4, '\0'));
-  }
+  void RemoveReceipt() { disk_->Put("/data/receipts", ""); }
 
   // Where its last own one begins: those of a recycled file's earlier use may lie behind it.
   uint64_t LastFrame(const std::string& path) {
