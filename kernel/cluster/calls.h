@@ -70,6 +70,7 @@ enum class Topic : uint8_t {
   kPulse = 13,           // all shards of the sender run; a PulseNotice
   kStorageUsage = 14,    // the model::StorageUsage of the sender's next kUsage
   kVitals = 15,          // the sender's model::Vitals
+  kEndWait = 16,         // see FloorExchange::EndWait; a FailoverRequest
 };
 
 class Calls {

@@ -78,7 +78,7 @@ struct LogReportsResponse {
   std::map<GroupId, raft::LogReport> reports;
 };
 
-// Request of kLogEnds and kRecoverGroups.
+// Request of kLogEnds, kRecoverGroups and kEndWait.
 struct FailoverRequest {
   std::vector<GroupId> groups;
   std::vector<NodeId> survivors;

@@ -117,7 +117,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   Reassignments reassignments_{context_, metadata_};
   LeaderReturner returner_{context_, metadata_, statuses_};
   LeadershipTransfers transfers_{context_, leaders_.waiters(), returner_};
-  ForcedRecovery recovery_{context_, identity_, metadata_, peers_, leaders_.waiters()};
+  ForcedRecovery recovery_{context_, identity_, metadata_, peers_, leaders_.waiters(), floors_};
   UsageExchange usages_{context_, guard_, stores_};
   PulseExchange pulses_{context_, guard_};
   Throttles throttles_;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/controller/floor_exchange.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "kernel/base/gather.h"
@@ -20,12 +22,6 @@ constexpr std::chrono::seconds kReportTimeout{1};
 constexpr uint32_t kTicksBetweenFloorWarnings = 100;
 constexpr std::chrono::hours kLossShownFor{1};
 
-// An operator has said so, by a failover or by decommissioning a node that is down.
-bool WillNotReturn(const ClusterState& state, NodeId node) {
-  const metadata::Broker* const broker = state.image->FindBroker(node);
-  return broker != nullptr && (broker->given_up || (broker->leaving && !state.IsAlive(node)));
-}
-
 }  // namespace
 
 FloorExchange::FloorExchange(Context& context, const NodeIdentity& identity, MetadataClient& metadata,
@@ -37,6 +33,11 @@ FloorExchange::FloorExchange(Context& context, const NodeIdentity& identity, Met
           respond(LogReportsResponse{run, std::move(reports)});
         });
       });
+  cluster::Subscribe<cluster::FailoverRequest>(context.calls, cluster::Topic::kEndWait,
+                                               [this](NodeId, const cluster::FailoverRequest& request) {
+                                                 for (const GroupId group : request.groups)
+                                                   AskOnly(group, request.survivors);
+                                               });
 }
 
 // A node that has never served is exempt, so that a cluster can be founded without all of its founders.
@@ -68,6 +69,18 @@ void FloorExchange::Request(GroupId group, const raft::Doubt& doubt) {
   if (!timer_.pending()) timer_.Start(Duration(0), [this] { Tick(); });
 }
 
+void FloorExchange::EndWait(GroupId group, const std::vector<NodeId>& present) {
+  AskOnly(group, present);
+  const Bytes notice = cluster::Encode(cluster::FailoverRequest{{group}, present});
+  for (const NodeId node : present) {
+    if (node != context_.self()) context_.calls.Notify(node, cluster::Topic::kEndWait, notice);
+  }
+}
+
+void FloorExchange::AskOnly(GroupId group, const std::vector<NodeId>& present) {
+  if (doubts_.contains(group)) only_asked_[group] = present;
+}
+
 // A log that was lost with its disk can win no election, so it must not keep the other logs from winning.
 void FloorExchange::OnPeerUp(NodeId peer) {
   const uint64_t incarnation = guard_.IdentityOf(peer).incarnation;
@@ -92,7 +105,11 @@ std::optional<std::vector<NodeId>> FloorExchange::OthersOf(GroupId group, const 
     const metadata::TopicPtr topic = context_.state().image->FindTopic(place->topic);
     const metadata::Partition& partition = topic->partitions[static_cast<size_t>(place->partition.value)];
     if (planner::IsHeldBy(partition, context_.self())) others = partition.Holders();
-    std::erase_if(others, [&](NodeId node) { return !partition.Votes(node) || WillNotReturn(context_.state(), node); });
+    const auto asked = only_asked_.find(group);
+    std::erase_if(others, [&](NodeId node) {
+      const bool is_left_out = asked != only_asked_.end() && std::ranges::count(asked->second, node) == 0;
+      return !partition.Votes(node) || context_.state().image->IsGivenUp(node) || is_left_out;
+    });
   }
   // Release 0.1.0 cannot report.
   std::erase_if(others, [this](NodeId node) {
@@ -114,19 +131,32 @@ void FloorExchange::NotePossibleLoss(GroupId group, const raft::LogReports& repo
   const metadata::TopicPtr topic = context_.state().image->FindTopic(place->topic);
   const size_t voters = topic->partitions[static_cast<size_t>(place->partition.value)].Voters().size();
   if (!raft::MayHaveLostCommitted(reports, doubt.mapped(), voters)) return;
-  const std::string name = topic->name + "-" + std::to_string(place->partition.value);
   lossy_until_ = context_.executor.Now() + kLossShownFor;
-  if (!lossy_.try_emplace(group, name).second) return;
-  CHRONIK_LOG(kWarn) << "partition " << name
-                     << " has durability=replicated, and a majority of its replicas has crashed. "
-                     << "If they lost power, its newest records may be lost";
+  if (!lossy_.insert(group).second) return;
+  CHRONIK_LOG(kWarn) << "partition " << PartitionName(group) << " has durability=replicated. If its replicas have "
+                     << "lost power, its newest records may be lost";
+}
+
+std::string FloorExchange::PartitionName(GroupId group) const {
+  const auto place = context_.state().image->FindGroup(group);
+  if (!place) return "a deleted partition";
+  return context_.state().image->FindTopic(place->topic)->name + "-" + std::to_string(place->partition.value);
 }
 
 std::vector<model::Finding> FloorExchange::findings() const {
-  if (lossy_.empty() || context_.executor.Now() >= lossy_until_) return {};
-  const std::string others = lossy_.size() > 1 ? " and " + std::to_string(lossy_.size() - 1) + " more" : "";
-  return {
-      health::Found("possible_loss", "a crash may have lost the newest records of " + lossy_.begin()->second + others)};
+  const auto some = [this](GroupId first, size_t count) {
+    return PartitionName(first) + (count > 1 ? " and " + std::to_string(count - 1) + " more" : "");
+  };
+  std::vector<model::Finding> all;
+  if (!doubts_.empty() && !absent_.empty()) {
+    all.push_back(health::Found("awaits_replicas", "after a crash, " + some(doubts_.begin()->first, doubts_.size()) +
+                                                       " must first hear from nodes " + membership::ListOf(absent_)));
+  }
+  if (!lossy_.empty() && context_.executor.Now() < lossy_until_) {
+    all.push_back(health::Found("possible_loss",
+                                "a crash may have lost the newest records of " + some(*lossy_.begin(), lossy_.size())));
+  }
+  return all;
 }
 
 void FloorExchange::Tick() {
@@ -136,6 +166,7 @@ void FloorExchange::Tick() {
     const auto& [group, reports] = *held;
     if (const auto floor = FloorOf(group, reports)) {
       NotePossibleLoss(group, reports);
+      only_asked_.erase(group);
       Release(group, *floor);
       auto released = held_.extract(held++);
       if (strict_) released_.insert(std::move(released));
@@ -152,15 +183,18 @@ void FloorExchange::Tick() {
     if (held_.contains(kMetaGroup)) requests[peer].push_back(kMetaGroup);
     if (requests.contains(peer)) Ask(peer, std::move(requests[peer]));
   }
+  absent_.clear();
+  std::ranges::copy_if(awaited, std::back_inserter(absent_),
+                       [this](NodeId node) { return !context_.state().IsAlive(node); });
   if (held_.empty()) return;
   if (++ticks_ % kTicksBetweenFloorWarnings == 0) LogWaiting(awaited);
   timer_.Start(kFloorInterval, [this] { Tick(); });
 }
 
 void FloorExchange::LogWaiting(const std::set<NodeId>& awaited) {
-  const char* const why = strict_
-                              ? R"(cluster.restart_check is "strict". If those are lost, start this node with "stamps")"
-                              : "a crash may have lost their newest records. If those are lost, decommission them";
+  const char* const why =
+      strict_ ? R"(cluster.restart_check is "strict". If those are lost, start this node with "stamps")"
+              : "a crash may have lost their newest records. If those are lost, run `chronikctl partitions recover`";
   CHRONIK_LOG(kWarn) << held_.size() << " replicas take no part until they have heard from nodes "
                      << membership::ListOf({awaited.begin(), awaited.end()}) << ", because " << why;
 }

@@ -27,10 +27,13 @@ class FloorExchange {
   void HoldPartitions(const metadata::MetadataImage& image);
   // The partition's replica may have lost unsynced entries.
   void Request(GroupId group, const raft::Doubt& doubt);
+  bool IsInDoubt(GroupId group) const { return doubts_.contains(group); }
+  // An operator gives up what only absent nodes have. The replicas on these nodes then wait only for each other.
+  void EndWait(GroupId group, const std::vector<NodeId>& present);
   void OnPeerUp(NodeId peer);
   void Stop() { timer_.Cancel(); }
 
-  // The partitions that may have lost acknowledged records, for an hour.
+  // Names the partitions that wait for a node that is down, and for an hour those that may have lost records.
   std::vector<model::Finding> findings() const;
 
  private:
@@ -40,6 +43,8 @@ class FloorExchange {
   std::optional<std::vector<NodeId>> OthersOf(GroupId group, const raft::LogReports& reports) const;
   std::optional<raft::Floor> FloorOf(GroupId group, const raft::LogReports& reports) const;
   void NotePossibleLoss(GroupId group, const raft::LogReports& reports);
+  std::string PartitionName(GroupId group) const;
+  void AskOnly(GroupId group, const std::vector<NodeId>& present);
   void Release(GroupId group, const raft::Floor& floor);
   void Ask(NodeId peer, std::vector<GroupId> groups);
   void LogWaiting(const std::set<NodeId>& awaited);
@@ -52,9 +57,11 @@ class FloorExchange {
   bool strict_ = false;
   uint64_t run_ = 0;
   std::map<GroupId, raft::LogReports> held_;
-  std::map<GroupId, raft::LogReports> released_;  // if `strict_`
-  std::map<GroupId, raft::Doubt> doubts_;         // of held groups
-  std::map<GroupId, std::string> lossy_;          // the names of the partitions in findings()
+  std::map<GroupId, raft::LogReports> released_;       // if `strict_`
+  std::map<GroupId, raft::Doubt> doubts_;              // of held groups
+  std::map<GroupId, std::vector<NodeId>> only_asked_;  // see EndWait
+  std::vector<NodeId> absent_;                         // awaited, and not connected
+  std::set<GroupId> lossy_;                            // may have lost committed records
   Instant lossy_until_;
   std::map<NodeId, uint64_t> incarnations_;  // of the directories that the reports describe
   std::set<NodeId> asked_;                   // a response is outstanding

@@ -8,6 +8,8 @@
 #include "kernel/base/gather.h"
 #include "kernel/cluster/rpc.h"
 #include "kernel/controller/lookup.h"
+#include "kernel/membership/bootstrap.h"
+#include "kernel/metadata/topic_config.h"
 #include "kernel/planner/recovery.h"
 #include "kernel/raft/quorum.h"
 
@@ -68,8 +70,8 @@ void RecoverWithArchive(const partition::ShardState& shard, GroupId group, const
 }  // namespace
 
 ForcedRecovery::ForcedRecovery(Context& context, const NodeIdentity& identity, MetadataClient& metadata,
-                               const PeerDirectory& peers, LeaderWaiters& waiters)
-    : context_(context), identity_(identity), metadata_(metadata), peers_(peers), waiters_(waiters) {
+                               const PeerDirectory& peers, LeaderWaiters& waiters, FloorExchange& floors)
+    : context_(context), identity_(identity), metadata_(metadata), peers_(peers), waiters_(waiters), floors_(floors) {
   cluster::Serve<cluster::Empty, cluster::LogEnd>(
       context.calls, cluster::Method::kMetadataEnd,
       [this](NodeId, cluster::Empty, auto respond) { respond(MetadataEnd()); });
@@ -95,6 +97,7 @@ void ForcedRecovery::RecoverPartition(const std::string& topic, PartitionId inde
   const GroupId group = assignment.group;
   if (context_.state().HasLiveLeader(group))
     return done(Error{ErrorCode::kElectionNotNeeded, NameOf(context_.state().leader(group).leader) + " leads it"});
+  if (AwaitsAbsentVoters(topic, assignment)) return EndWait(assignment, accept_loss, std::move(done));
   planner::RecoveryRequest request{context_.self(), {}, accept_loss};
   for (const NodeId node : assignment.Holders()) {
     if (IsPresent(node)) request.present.push_back(metadata_.image()->MemberOf(assignment, node));
@@ -112,6 +115,34 @@ void ForcedRecovery::RecoverPartition(const std::string& topic, PartitionId inde
   CallOn<Status>(shard.executor, context_.executor, std::move(on_recovered), [&shard, group, request](auto answer) {
     RecoverWithArchive(shard, group, request, std::move(answer));
   });
+}
+
+// A majority is there, but its replicas may have lost unsynced records that an absent one has.
+bool ForcedRecovery::AwaitsAbsentVoters(const std::string& topic, const metadata::Partition& assignment) const {
+  const std::vector<NodeId> voters = assignment.Voters();
+  const auto present = static_cast<size_t>(std::ranges::count_if(voters, [this](NodeId n) { return IsPresent(n); }));
+  const bool defers_syncs = metadata::SettingsOf(context_.state().image->FindTopic(topic)->configs).defers_syncs;
+  return (defers_syncs || floors_.IsInDoubt(assignment.group)) && present < voters.size() &&
+         2 * present > voters.size();
+}
+
+void ForcedRecovery::EndWait(const metadata::Partition& assignment, bool accept_loss, LeaderCallback done) {
+  std::vector<NodeId> present;
+  std::vector<NodeId> absent;
+  for (const NodeId node : assignment.Holders()) (IsPresent(node) ? present : absent).push_back(node);
+  if (!accept_loss) {
+    return done(Error{ErrorCode::kInvalidArgument,
+                      "after a crash it waits for nodes " + membership::ListOf(absent) +
+                          ", which may have the only copy of its newest records. The other replicas would go on with "
+                          "the longest log that they have. To do it, say accept_loss (--accept-loss)"});
+  }
+  const GroupId group = assignment.group;
+  floors_.EndWait(group, present);
+  waiters_.AwaitElection(group, context_.state().leader(group).epoch, kRecoveredElectionTimeout,
+                         [done = std::move(done)](std::optional<model::LeaderInfo> elected) mutable {
+                           if (elected) return done(*elected);
+                           done(Error{ErrorCode::kTimedOut, "the replicas were told to go on, and none leads yet"});
+                         });
 }
 
 Status ForcedRecovery::CheckMetadata(bool accept_loss) const {

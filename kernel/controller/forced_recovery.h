@@ -6,6 +6,7 @@
 #include <string>
 
 #include "kernel/cluster/rpc_messages.h"
+#include "kernel/controller/floor_exchange.h"
 #include "kernel/controller/leader_waiters.h"
 #include "kernel/controller/metadata_client.h"
 #include "kernel/controller/peer_directory.h"
@@ -17,7 +18,7 @@ class ForcedRecovery {
   using LeaderCallback = Callback<Result<model::LeaderInfo>>;
 
   ForcedRecovery(Context& context, const NodeIdentity& identity, MetadataClient& metadata, const PeerDirectory& peers,
-                 LeaderWaiters& waiters);
+                 LeaderWaiters& waiters, FloorExchange& floors);
 
   // See broker::Admin.
   void RecoverPartition(const std::string& topic, PartitionId index, bool accept_loss, LeaderCallback done);
@@ -31,6 +32,8 @@ class ForcedRecovery {
   bool IsPresent(NodeId node) const;
 
  private:
+  bool AwaitsAbsentVoters(const std::string& topic, const metadata::Partition& assignment) const;
+  void EndWait(const metadata::Partition& assignment, bool accept_loss, LeaderCallback done);
   Status CheckMetadata(bool accept_loss) const;
   Result<cluster::LogEnd> MetadataEnd() const;
   Status CheckNotAhead(NodeId node, const Result<cluster::LogEnd>& theirs) const;
@@ -41,6 +44,7 @@ class ForcedRecovery {
   MetadataClient& metadata_;
   const PeerDirectory& peers_;
   LeaderWaiters& waiters_;
+  FloorExchange& floors_;
 };
 
 }  // namespace chronik::controller

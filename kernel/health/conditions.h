@@ -40,7 +40,7 @@ inline constexpr auto kConditions = std::to_array<Condition>({
      "A partition has too few live replicas to elect a leader.",
      "Start them, or [recover the lost majority](recovery.md#recover-a-lost-majority)."},
     {"leaderless", Level::kFault, "", "ChronikOfflinePartitions",
-     "An election is in progress. If it lasts, a majority has lost its data.",
+     "An election is in progress. If it lasts, a majority has lost its data, or a node warns with `awaits_replicas`.",
      "Wait a few seconds, then [recover the partition](recovery.md#recover-one-partition)."},
     {"under_min_isr", Level::kFault, "", "ChronikUnderMinIsr",
      "Fewer replicas are in sync than `min.insync.replicas`, so `acks=all` is rejected.",
@@ -147,10 +147,13 @@ inline constexpr auto kConditions = std::to_array<Condition>({
      "A transaction has been open for a minute longer than `transactions.max_timeout`. It blocks `read_committed` "
      "consumers, retention and compaction.",
      "Repair `__transaction_state` if it is offline. Otherwise use `chronikctl transaction list` and `abort`."},
+    {"awaits_replicas", Level::kWarning, "", "ChronikHealthWarning",
+     "After a crash, replicas with `durability=replicated` wait for a node that may have records that they lack.",
+     "Start that node. If it is lost, [end the wait](durability.md#if-a-node-does-not-return)."},
     {"possible_loss", Level::kWarning, "", "ChronikHealthWarning",
      "Most replicas of a partition with `durability=replicated` have crashed. If they lost power, its newest records "
      "may be lost.",
-     "The node's log names the partitions. The warning ends after an hour."},
+     "The node's log names the partitions. The warning ends after an hour, or with a restart."},
     {"loses_majority", Level::kStop, "", "", "A partition would have no leader until this node is back.",
      "Repair its other replicas, and the connections between them."},
     {"below_min_isr", Level::kStop, "", "", "`acks=all` would be rejected.", "Likewise."},

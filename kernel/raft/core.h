@@ -157,6 +157,7 @@ class RaftGroup::Impl {
 
   // --- deferred_sync.cc
   void DecideOnSync(LogIndex last_before);  // of the Step that runs
+  void CountTicksWithoutRecords(uint32_t count);
   bool OnlyAddsRecords(LogIndex last_before) const;
   bool MayDeferSyncs() const;
   NodeId Witness() const;
@@ -211,6 +212,7 @@ class RaftGroup::Impl {
 
   // Deferred syncs.
   bool defers_syncs_;
+  uint32_t ticks_without_records_ = 0;
   uint64_t mark_sequence_ = 0;  // the Persist that last changed hard_.unsynced
 
   // Quiescence.

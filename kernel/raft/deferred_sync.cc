@@ -18,6 +18,9 @@ using Impl = RaftGroup::Impl;
 
 namespace {
 
+// An idle replica clears its mark after so many election timeouts, and then need not wait for anybody after a crash.
+constexpr uint32_t kIdleTimeouts = 10;
+
 bool Answers(const Progress& peer) { return peer.recently_active || peer.was_active; }
 
 }  // namespace
@@ -27,8 +30,10 @@ void Impl::DecideOnSync(LogIndex last_before) {
   if (failed_ || (!defers_syncs_ && !hard_.unsynced)) return;
   if (BelowFloor() && !CHRONIK_MUTANT(unsynced_mark_cleared_early)) return;
   const bool adds_records = OnlyAddsRecords(last_before);
+  if (adds_records) ticks_without_records_ = 0;
+  const bool is_idle = ticks_without_records_ >= kIdleTimeouts * options_.election_ticks;
   std::optional<UnsyncedMark> wanted;
-  if (MayDeferSyncs() && (adds_records || hard_.unsynced)) wanted = UnsyncedMark{Witness()};
+  if (MayDeferSyncs() && !is_idle && (adds_records || hard_.unsynced)) wanted = UnsyncedMark{Witness()};
   if (wanted == hard_.unsynced) {
     if (adds_records) out_->persist.back().may_defer_sync = wanted.has_value();
     return;
@@ -37,6 +42,10 @@ void Impl::DecideOnSync(LogIndex last_before) {
   hard_state_dirty_ = true;
   OpenPersist();
   mark_sequence_ = last_sequence_;
+}
+
+void Impl::CountTicksWithoutRecords(uint32_t count) {
+  if (hard_.unsynced) ticks_without_records_ += std::min(count, kIdleTimeouts * options_.election_ticks);
 }
 
 bool Impl::OnlyAddsRecords(LogIndex last_before) const {

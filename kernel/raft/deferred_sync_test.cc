@@ -68,6 +68,18 @@ TEST(DeferredSync, TheLogIsSyncedWhenTheLeaderIsLostOrTheConfigChanges) {
   }
 }
 
+TEST(DeferredSync, AnIdleReplicaClearsItsMarkUntilTheNextRecord) {
+  Single follower = MarkedFollower();
+  for (int tick = 1; tick <= 100; ++tick) {
+    EXPECT_TRUE(MarkOf(follower).has_value());
+    follower.Go(Tick{});
+    follower.From(2, 1, HeartbeatRequest{LogIndex(2), 0});
+  }
+  EXPECT_EQ(MarkOf(follower), std::nullopt);
+  follower.Append(2, 1, At(2, 1), Offset(1), {Entry(3, 1, 1, 1)});
+  EXPECT_TRUE(MarkOf(follower).has_value());
+}
+
 TEST(DeferredSync, ALeaderCountsAnotherFollowerOnlyOnceItsMarkHasNoWitness) {
   Single leader = MarkedLeader({2});
   EXPECT_EQ(MarkOf(leader), UnsyncedMark{NodeId(2)});

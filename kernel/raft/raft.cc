@@ -69,6 +69,7 @@ void Impl::Dispatch(Input& input) {
   } else if (const auto* done = std::get_if<StorageDone>(&input)) {
     OnStorageDone(done->sequence);
   } else if (const auto* tick = std::get_if<Tick>(&input)) {
+    CountTicksWithoutRecords(tick->count);
     OnTick(tick->count);
   } else if (const auto* sent = std::get_if<EntriesSent>(&input)) {
     OnEntriesSent(*sent);
