@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "features/queues/queues.h"
-#include "kernel/records/batch.h"
+#include "kernel/records/split.h"
 
 namespace chronik::queues {
 namespace {
@@ -16,15 +16,7 @@ constexpr std::chrono::milliseconds kSinkPatience{500};
 
 Result<std::vector<Bytes>> SplitBatches(const model::FetchOutcome& read) {
   if (read.error) return *read.error;
-  std::vector<Bytes> batches;
-  for (const Bytes& part : read.records.parts()) {
-    for (size_t at = 0; at < part.size(); at += batches.back().size()) {
-      const auto batch = records::BatchView::Parse(part.view().subspan(at));
-      if (!batch.ok()) return batch.error();
-      batches.push_back(part.Slice(at, batch->size()));
-    }
-  }
-  return batches;
+  return records::SplitBatches(read.records);
 }
 
 // The partition may have changed while the read waited for its quota.

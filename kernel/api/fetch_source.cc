@@ -8,6 +8,7 @@
 #include "kernel/api/lookup.h"
 #include "kernel/base/crc32c.h"
 #include "kernel/records/batch.h"
+#include "kernel/records/split.h"
 
 namespace chronik::api {
 namespace {
@@ -17,7 +18,7 @@ using protocol::FetchResponse;
 // A store counts entries without records against the limit of a read, so the second read asks for more.
 constexpr size_t kReadSlackBytes = 4 << 10;
 
-// Batch headers hold offset, length and CRC, so they identify the batches. Each part of a FetchOutcome is one batch.
+// Batch headers hold offset, length and CRC, so they identify the batches.
 uint32_t Fingerprint(std::span<const Bytes> batches) {
   uint32_t crc = 0;
   for (const Bytes& batch : batches) crc = Crc32c(ByteView(batch).first(records::kBatchHeaderBytes), crc);
@@ -44,7 +45,7 @@ void FetchSource::Release() {
       auto& records = partitions[p].records;
       // An empty batch is returned only while nothing follows it, so it could not be read again.
       if (!records || records->size() <= records::kBatchHeaderBytes) continue;
-      const std::vector<Bytes>& batches = records->parts();
+      const std::vector<Bytes> batches = *records::SplitBatches(*records);
       // The batch's first offsets may lie before the start of the log; its last one does not.
       const Offset offset = records::BatchView::Parse(batches.front())->last_offset();
       released_.push_back({t, p, offset, batches.size(), records->size(), Fingerprint(batches)});
@@ -79,9 +80,9 @@ ByteChain FetchSource::Encode(const std::vector<model::FetchOutcome>& outcomes) 
   FetchResponse response = response_;
   for (size_t i = 0; i < outcomes.size(); ++i) {
     const Released& released = released_[i];
-    const std::span<const Bytes> read = outcomes[i].records.parts();
+    const std::vector<Bytes> read = *records::SplitBatches(outcomes[i].records);
     if (read.size() < released.batches) return {};
-    const std::span<const Bytes> batches = read.first(released.batches);
+    const std::span<const Bytes> batches = std::span(read).first(released.batches);
     if (Fingerprint(batches) != released.fingerprint) return {};
     ByteChain records;
     for (const Bytes& batch : batches) records.Append(batch);

@@ -10,6 +10,7 @@
 #include "kernel/base/detach.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/partition/timestamp_search.h"
+#include "kernel/records/unmarked.h"
 
 namespace chronik::partition {
 namespace {
@@ -24,22 +25,9 @@ replica::DataRead GatherBatches(const std::vector<log::Entry>& block, Offset fro
   uint64_t block_bytes = 0;
   for (const log::Entry& entry : block) block_bytes += entry.meta.bytes;
   if (read.bytes() >= block_bytes / 4) return read;
-  // Each batch stays a part of its own, which api::FetchSource relies on.
   const ByteChain shared = std::exchange(read.batches, {});
   for (const Bytes& batch : shared.parts()) read.batches.Append(Bytes::Copy(batch.view()));
   return read;
-}
-
-// A client that misses the marker of an aborted transaction skips the producer's later ones, too. A marker goes only
-// after the records, but a state from a snapshot may still have its transaction.
-void DropUnmarked(const ByteChain& batches, Offset end, std::vector<records::AbortedTransaction>& aborted) {
-  const auto view = [](const Bytes& batch) { return *records::BatchView::Parse(batch); };
-  const auto& parts = batches.parts();
-  std::erase_if(aborted, [&](const records::AbortedTransaction& transaction) {
-    const Offset marker = transaction.last_offset;
-    const auto at = std::ranges::partition_point(parts, [&](const Bytes& b) { return view(b).last_offset() < marker; });
-    return marker < end && (at == parts.end() || view(*at).base_offset() > marker);
-  });
 }
 
 // A copy has no epoch before the first batch from its source, as while a failback fills it from the local disk. Its
@@ -185,7 +173,7 @@ void PartitionReader::FillIn(const model::FetchItem& item, Offset end, replica::
   context_.traffic().fetched_bytes += out.records.size();
   out.more = read.next < end;
   if (item.read_committed) out.aborted = context_.state.producers().transactions().Aborted(item.offset, read.next);
-  if (read.has_gaps) DropUnmarked(out.records, read.next, out.aborted);
+  if (read.has_gaps) records::DropUnmarked(out.records, read.next, out.aborted);
 }
 
 // Consumers begin anew at this error. A leader that was deposed and does not know it misses what its successor has, so

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "kernel/records/builder.h"
+#include "kernel/records/split.h"
 
 namespace chronik::sim::swarm {
 namespace {
@@ -40,7 +41,8 @@ bool CheckCopy(Client& client, size_t slot, const model::PartitionRef& ref, cons
     const auto outcomes = client.Fetch(slot, request);
     if (!outcomes || outcomes->front().error) return false;
     const model::FetchOutcome& outcome = outcomes->front();
-    for (const Bytes& bytes : outcome.records.parts()) {
+    const std::vector<Bytes> batches = *records::SplitBatches(outcome.records);
+    for (const Bytes& bytes : batches) {
       const records::BatchView batch = *records::BatchView::Parse(bytes);
       next = batch.next_offset();
       if (batch.record_count() == 0) continue;
