@@ -123,9 +123,18 @@ typedef struct chr_log_read {
   uint64_t end_index;   /* exclusive; at most last + 1 */
   uint64_t max_bytes;   /* of payload; at least one entry is returned even if it is larger */
   uint32_t max_entries; /* 0 = no limit of its own */
-  uint32_t reserved;
-  uint64_t tag; /* for on_read */
+  uint32_t reserved;    /* 0, but see CHR_LOG_JOIN_BYTES_MIN */
+  uint64_t tag;         /* for on_read */
 } chr_log_read;
+
+#if CHR_TARGET_MINOR >= 4
+/* If this is not 0, the store may return consecutive entries of the result as one *joined* entry, which saves the work
+ * for each of them. They have one term and one kind; each has offsets and a payload of at least so many bytes, and none
+ * is a gap. The joined entry has the index of the LAST of them, the base_offset of the first, the sum of their
+ * offset_counts, the largest max_timestamp, and their payloads back to back; CHR_LOG_SPAN is their number. end_index and
+ * the limits apply to the entries as they are stored. Only a store with CHR_LOG_CAP_JOIN gets a value other than 0. */
+#define CHR_LOG_JOIN_BYTES_MIN(read) ((read).reserved)
+#endif
 
 /* What a read returned: the entries and their bytes live until owner->release(owner). frozen
  * A caller that keeps one payload longer retains that buf's own owner (never NULL here). */
@@ -180,6 +189,7 @@ typedef struct chr_log_term {
 #endif
 #if CHR_TARGET_MINOR >= 4
 #define CHR_LOG_CAP_DEFER 16u /* with HINTS: it acts on CHR_LOG_DEFER_SYNC */
+#define CHR_LOG_CAP_JOIN 32u  /* a read may have CHR_LOG_JOIN_BYTES_MIN */
 #endif
 typedef struct chr_log_caps {
   uint32_t struct_size;

@@ -365,6 +365,18 @@ TEST_F(ColdFetchTest, ATopicMayBeDeletedWhileItIsRead) {
   EXPECT_EQ(broker_->image().topic_count(), 0u);
 }
 
+TEST_F(ColdFetchTest, AnEvictedResponseIsRebuiltFromJoinedBatches) {
+  broker_->disk.JoinReads();
+  const auto fetch = Ask(FetchFrom("t", 0, 0), kFetchVersion);
+  ResponseSource& source = *fetch.answer().source;
+  Produce("t", 0, Batch({"later"}));
+  source.Release();
+  ByteChain rebuilt;
+  source.Rebuild([&](ByteChain frame) { rebuilt = std::move(frame); });
+  broker_->threads.Run();
+  EXPECT_TRUE(rebuilt == fetch.answer().frame);
+}
+
 TEST_F(FetchTest, AnEvictedResponseIsRebuiltByteForByteUntilItsRecordsAreGone) {
   FetchRequest request;
   request.max_bytes = 50 << 20;

@@ -490,6 +490,7 @@ void LogStore::Read(ShardId lane_id, GroupHandle group, const ReadRequest& reque
   what.end_index = request.end_index.value;
   what.max_bytes = request.max_bytes;
   what.max_entries = request.max_entries;
+  if ((caps_.flags & CHR_LOG_CAP_JOIN) != 0) CHR_LOG_JOIN_BYTES_MIN(what) = request.join_bytes_min;
   what.tag = l.next_read_tag++;
   chr_log_slice slice{};
   // on_read may come from another thread before the call returns; the task it posts still runs after this one.

@@ -71,6 +71,8 @@ struct ReadRequest {
   LogIndex end_index;  // exclusive
   uint64_t max_bytes = 1 << 20;
   uint32_t max_entries = 0;  // 0: no limit
+  // Entries of at least this size may come as one, with their bodies back to back (LS-45). 0: none does.
+  uint32_t join_bytes_min = 0;
 };
 
 using DoneCallback = UniqueFunction<void(Status)>;

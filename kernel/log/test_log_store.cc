@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <span>
 #include <utility>
 
 #include "kernel/base/invariant.h"
@@ -22,7 +23,39 @@ struct SliceOwner : chr_owner {
   std::vector<chr_log_entry> entries;
   std::vector<chr_buf> bufs;
   std::vector<Bytes> bodies;
+
+  chr_log_slice Finish() {
+    for (const Bytes& body : bodies) bufs.push_back(body.abi());
+    for (size_t i = 0; i < entries.size(); ++i) entries[i].bufs = &bufs[i];
+    return {entries.data(), entries.size(), this};
+  }
 };
+
+// Releases `single`.
+chr_log_slice Joined(const chr_log_slice& single, uint32_t bytes_min) {
+  auto* slice = new SliceOwner();
+  bool last_may_join = false;
+  for (const chr_log_entry& entry : std::span(single.entries, single.count)) {
+    const bool may_join = entry.offset_count > 0 && entry.bufs->size >= bytes_min;
+    const bool both_may = std::exchange(last_may_join, may_join) && may_join;
+    if (!both_may || slice->entries.back().term != entry.term || slice->entries.back().kind != entry.kind) {
+      slice->entries.push_back(entry);
+      slice->bodies.push_back(Bytes::Share(*entry.bufs));
+      continue;
+    }
+    chr_log_entry& joined = slice->entries.back();
+    CHR_LOG_SPAN(joined) = std::max(CHR_LOG_SPAN(joined), 1U) + 1;
+    joined.index = entry.index;
+    joined.offset_count += entry.offset_count;
+    joined.max_timestamp = std::max(joined.max_timestamp, entry.max_timestamp);
+    ByteChain both;
+    both.Append(slice->bodies.back());
+    both.Append(Bytes::Share(*entry.bufs));
+    slice->bodies.back() = both.Flatten();
+  }
+  single.owner->release(single.owner);
+  return slice->Finish();
+}
 
 }  // namespace
 
@@ -33,7 +66,7 @@ const chr_log_store& TestLogStore::table() {
       .caps = [](void* self, chr_log_caps* out) noexcept -> chr_status {
         const uint64_t entry_bytes_max = Self(self).entry_bytes_max_;
         *out = {sizeof *out,
-                CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE | CHR_LOG_CAP_HINTS,
+                CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE | CHR_LOG_CAP_HINTS | CHR_LOG_CAP_JOIN,
                 entry_bytes_max,
                 1 << 30,
                 1 << 24,
@@ -240,9 +273,7 @@ chr_log_slice TestLogStore::Slice(const Group& group, const chr_log_read& what) 
     slice->bodies.push_back(entry.body);
     if (slice->entries.size() == what.max_entries) break;
   }
-  for (const Bytes& body : slice->bodies) slice->bufs.push_back(body.abi());
-  for (size_t i = 0; i < slice->entries.size(); ++i) slice->entries[i].bufs = &slice->bufs[i];
-  return {slice->entries.data(), slice->entries.size(), slice};
+  return slice->Finish();
 }
 
 void TestLogStore::Damage(uint64_t group, uint64_t index) {
@@ -259,7 +290,8 @@ chr_status TestLogStore::Answer(const Group& group, const chr_log_read& what, ch
     slice.owner->release(slice.owner);
     return damage_status_;
   }
-  *out = slice;
+  const uint32_t join_bytes_min = joins_ ? CHR_LOG_JOIN_BYTES_MIN(what) : 0;
+  *out = join_bytes_min > 0 ? Joined(slice, join_bytes_min) : slice;
   return CHR_OK;
 }
 

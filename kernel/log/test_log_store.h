@@ -51,6 +51,8 @@ class TestLogStore {
   // They wait, while writes go on; what is let go reads what it was asked for then. They pend, too.
   void HoldReads();
   void LetReadsGo();
+  // Reads join all entries that the host allows (LS-45).
+  void JoinReads() { joins_ = true; }
 
   // --- what happened
   size_t appends() const { return appends_; }
@@ -123,6 +125,7 @@ class TestLogStore {
   chr_status rewrite_failure_ = CHR_OK;
   bool reads_pend_ = false;
   bool reads_held_ = false;
+  bool joins_ = false;
   std::vector<Task> held_reads_;
   size_t appends_ = 0;
   size_t reads_ = 0;

@@ -18,6 +18,9 @@ namespace {
 // So long a read looks for a batch with records. Clients wait for an answer for 30 s, and then ask for the same again.
 constexpr std::chrono::seconds kOnlyHollowMax{5};
 
+// Hollow batches stay entries of their own, because they are left out.
+constexpr uint32_t kJoinBytesMin = records::kBatchHeaderBytes + 1;
+
 Bytes AsBatch(const Entry& entry) {
   if (!entry.meta.is_gap()) return entry.body;
   Bytes batch = records::BuildEmptyBatch(static_cast<int32_t>(entry.meta.offset_count));
@@ -26,9 +29,35 @@ Bytes AsBatch(const Entry& entry) {
   return batch;
 }
 
+// Removes the first batch from an entry that the store has joined. Empty if the entry has only one.
+std::optional<Entry> TakeFirstBatch(Entry& joined) {
+  if (joined.meta.kind != EntryKind::kData) return std::nullopt;
+  const auto batch = records::BatchView::Parse(joined.body);
+  if (!batch.ok() || batch->size() == joined.body.size()) return std::nullopt;
+  Entry first{joined.meta, joined.max_timestamp, joined.body.Slice(0, batch->size())};
+  first.meta.offset_count = static_cast<uint32_t>(batch->next_offset() - batch->base_offset());
+  first.meta.bytes = static_cast<uint32_t>(batch->size());
+  joined.meta.base_offset = first.meta.next_offset();
+  joined.meta.offset_count -= first.meta.offset_count;
+  joined.meta.bytes -= first.meta.bytes;
+  joined.body = joined.body.Slice(first.meta.bytes, joined.meta.bytes);
+  return first;
+}
+
 }  // namespace
 
+// A joined entry is taken apart only if a limit lies within it.
 bool DataGathering::Add(const Entry& entry) {
+  if (out_.bytes() + entry.body.size() <= limit_.max_bytes && entry.meta.next_offset() <= limit_.before)
+    return AddWhole(entry);
+  Entry rest = entry;
+  while (const std::optional<Entry> first = TakeFirstBatch(rest)) {
+    if (!AddWhole(*first)) return false;
+  }
+  return AddWhole(rest);
+}
+
+bool DataGathering::AddWhole(const Entry& entry) {
   if (entry.meta.kind != EntryKind::kData && entry.meta.offset_count == 0) return true;
   if (entry.meta.base_offset >= limit_.before) return false;
   out_.has_gaps |= entry.meta.is_gap();
@@ -97,7 +126,8 @@ void Replica::ReadCold(DataGathering data, Instant since, UniqueFunction<void(Re
   ReadStore({.by = log::ReadBy::kOffset,
              .key = data.next().value,
              .end_index = std::min(Readable(), durable_) + 1,
-             .max_bytes = data.limit().max_bytes},
+             .max_bytes = data.limit().max_bytes,
+             .join_bytes_min = kJoinBytesMin},
             [this, data = std::move(data), since, done = std::move(done)](Result<std::vector<Entry>> entries) mutable {
               const Offset begin = data.next();
               for (size_t i = 0; entries.ok() && i < entries->size() && data.Add((*entries)[i]);) ++i;

@@ -62,7 +62,7 @@ struct DataLimit {
 
 // What it gets: whole record batches, committed ones only.
 struct DataRead {
-  ByteChain batches;
+  ByteChain batches;      // a part may hold many
   Offset next;            // of the first record that is not in it
   bool has_gaps = false;  // markers may be missing
   uint64_t bytes() const { return batches.size(); }
@@ -83,6 +83,8 @@ class DataGathering {
   DataRead Take();
 
  private:
+  bool AddWhole(const log::Entry& entry);
+
   DataLimit limit_;
   DataRead out_;
   std::optional<log::Entry> last_hollow_;  // or gap

@@ -14,6 +14,8 @@
 #include "kernel/base/test_executor.h"
 #include "kernel/log/test_log_store.h"
 #include "kernel/records/builder.h"
+#include "kernel/records/compaction.h"
+#include "kernel/records/split.h"
 #include "kernel/replica/replica.h"
 
 namespace chronik::replica {
@@ -315,6 +317,64 @@ TEST_F(ReplicaTest, ServesWhatIsNotDamagedAndSaysThatSomethingIs) {
   EXPECT_TRUE(replica_->damaged());
   EXPECT_TRUE(read(Offset(2)).ok());
   EXPECT_TRUE(Produce("d").ok()) << "nobody else is there to take it";
+}
+
+class JoinedReadTest : public ReplicaTest {
+ protected:
+  JoinedReadTest() { disk_.JoinReads(); }
+  DataRead Read(DataLimit limit) {
+    DataRead read;
+    replica_->ReadCold(Offset(0), limit, [&read](Result<DataRead> got) { read = *std::move(got); });
+    threads_.Run();
+    return read;
+  }
+};
+
+TEST_F(JoinedReadTest, ManyBatchesAreOnePart) {
+  for (const char* value : {"a", "b", "c"}) ASSERT_TRUE(Produce(value).ok());
+  const DataRead read = Read({1 << 20});
+  EXPECT_EQ(read.next, Offset(3));
+  EXPECT_EQ(read.batches.parts().size(), 1U);
+  EXPECT_EQ(records::SplitBatches(read.batches)->size(), 3U);
+}
+
+TEST_F(JoinedReadTest, TheLastStableOffsetMayLieWithinAJoinedEntry) {
+  for (const char* value : {"a", "b", "c"}) ASSERT_TRUE(Produce(value).ok());
+  const uint64_t batch_bytes = Read({1}).bytes();
+  for (const uint64_t batches : {0U, 1U, 2U, 3U}) {
+    const Offset stable(static_cast<int64_t>(batches));
+    const DataRead read = Read({.max_bytes = 1 << 20, .before = stable});
+    EXPECT_EQ(read.next, stable);
+    EXPECT_EQ(read.bytes(), batches * batch_bytes);
+  }
+}
+
+TEST_F(JoinedReadTest, AJoinedEntryIsCutAtTheByteLimit) {
+  for (const char* value : {"a", "b", "c"}) ASSERT_TRUE(Produce(value).ok());
+  log::Entry joined{.meta = {}, .body = Read({1 << 20}).batches.Flatten()};
+  joined.meta.kind = raft::EntryKind::kData;
+  joined.meta.offset_count = 3;
+  joined.meta.bytes = static_cast<uint32_t>(joined.body.size());
+  const auto next_with = [&joined](DataLimit limit) {
+    DataGathering data(Offset(0), limit);
+    EXPECT_FALSE(data.Add(joined));
+    return data.next();
+  };
+  EXPECT_EQ(next_with({joined.body.size() - 1}), Offset(2));
+  EXPECT_EQ(next_with({.max_bytes = 1, .at_least_one = true}), Offset(1));
+  EXPECT_EQ(next_with({.max_bytes = 1, .at_least_one = false}), Offset(0));
+}
+
+TEST_F(JoinedReadTest, AHollowBatchBetweenOthersIsLeftOut) {
+  ASSERT_TRUE(Produce("a").ok());
+  Proposal hollow;
+  hollow.offset_count = 1;
+  hollow.body = records::BuildEmptyBatch(1);
+  ASSERT_TRUE(replica_->Propose(std::move(hollow), WaitFor::kNothing, [](const Status&) {}).ok());
+  ASSERT_TRUE(Produce("b").ok());
+  const DataRead read = Read({1 << 20});
+  EXPECT_EQ(read.next, Offset(3));
+  EXPECT_EQ(records::SplitBatches(read.batches)->size(), 2U);
 }
 
 // Log compaction leaves batches without records, any number of them in a row.

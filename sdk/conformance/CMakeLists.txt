@@ -33,6 +33,7 @@ chronik_executable(chronik-log-store-conformance
     log_store/process.cc
     log_store/read_test.cc
     log_store/rewrite_test.cc
+    log_store/join_test.cc
     log_store/locate_test.cc
     log_store/size_test.cc
     log_store/space_test.cc

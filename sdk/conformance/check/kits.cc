@@ -131,6 +131,7 @@ Kit LogStoreKit() {
            {"GapRewrites", "LS-40"},
            {"Gaps", "LS-36 LS-37 LS-38 LS-39"},
            {"Groups", "LS-2 LS-3 LS-6"},
+           {"Join", "LS-45"},
            {"Model", "LS-11 LS-23 LS-24"},
            {"Pressure", "LS-20 GEN-13"},
            {"Read", "LS-24 LS-26"},

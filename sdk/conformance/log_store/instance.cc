@@ -243,7 +243,7 @@ ReadAnswer Instance::Read(const Group& group, chr_log_read what) {
   }
   for (const chr_log_entry& entry : std::span(slice.entries, slice.count)) {
     answer.entries.push_back(CopyEntry(entry));
-    if ((caps_.flags & CHR_LOG_CAP_GAPS) != 0) answer.entries.back().span = CHR_LOG_SPAN(entry);
+    if ((caps_.flags & (CHR_LOG_CAP_GAPS | CHR_LOG_CAP_JOIN)) != 0) answer.entries.back().span = CHR_LOG_SPAN(entry);
   }
   if (slice.owner != nullptr) {
     slice.owner->release(slice.owner);
