@@ -3,6 +3,7 @@
 chronik_library(log_wal_core
   SOURCES bulk_writer.cc flush_mark.cc flusher.cc format.cc group.cc group_life.cc journal_pool.cc lane.cc locked_mapping.cc
     packed.cc parallel_loop.cc posix_file_system.cc read_cache.cc reader.cc recovery.cc rewrite.cc segment.cc segment_appender.cc
+    read_plan.cc
     eraser.cc lane_table.cc segment_copier.cc segment_loader.cc staging_pool.cc store.cc submit.cc trash.cc
     ballast.cc early_references.cc flipped_bit.cc found_journal.cc frame_salvage.cc gatherer.cc salvaged_file.cc
     journal_writer.cc receipts.cc sync_threads.cc
@@ -13,7 +14,7 @@ chronik_plugin(log_wal SOURCES plugin.cc LIBS log_wal_core)
 if(CHRONIK_TESTS)
   chronik_library(log_wal_rig SOURCES faulty_file_system.cc store_rig.cc PUBLIC log_wal_core)
   chronik_test(log_wal_bulk_test SOURCES bulk_test.cc deferred_sync_test.cc early_references_test.cc read_cache_test.cc
-    LIBS log_wal_rig)
+    read_plan_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_crash_test SOURCES crash_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_damage_test SOURCES damage_test.cc damaged_files_test.cc frame_salvage_test.cc
     misplaced_record_test.cc LIBS log_wal_rig)

@@ -17,8 +17,8 @@ namespace chronik_log_wal {
 namespace {
 
 constexpr uint64_t kBallastBytes = 4 << 20;
-constexpr uint32_t kCapabilities =
-    CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE | CHR_LOG_CAP_HINTS | CHR_LOG_CAP_GAPS | CHR_LOG_CAP_DEFER;
+constexpr uint32_t kCapabilities = CHR_LOG_CAP_DURABLE | CHR_LOG_CAP_REWRITE | CHR_LOG_CAP_HINTS | CHR_LOG_CAP_GAPS |
+                                   CHR_LOG_CAP_DEFER | CHR_LOG_CAP_JOIN;
 
 struct Instance {
   explicit Instance(const chr_host* host) : view(host) {}

@@ -26,6 +26,7 @@ class ReadCache {
     uint64_t version = 0;  // rises whenever entries of the group are replaced
     int64_t offset = 0;
     uint64_t max_bytes = 0;
+    uint32_t join_bytes_min = 0;
 
     auto operator<=>(const Key&) const = default;
   };

@@ -7,6 +7,7 @@
 #include <memory>
 #include <utility>
 
+#include "plugins/log_wal/read_plan.h"
 #include "plugins/log_wal/store.h"
 
 namespace chronik_log_wal {
@@ -225,7 +226,8 @@ class ColdRead {
 
   bool IsOfConsumer() const { return what_.by == CHR_LOG_BY_OFFSET && what_.max_entries == 0; }
   ReadCache::Key key() const {
-    return {group_->id, view_.birth, view_.changes + view_.rewrites, what_.key, what_.max_bytes};
+    return {group_->id, view_.birth,     view_.changes + view_.rewrites,
+            what_.key,  what_.max_bytes, CHR_LOG_JOIN_BYTES_MIN(what_)};
   }
 
   // Empty unless this read was made ahead. Does not block.
@@ -312,7 +314,7 @@ class ColdRead {
       *out = ReadTail(*group_, what_, view_.end_index);
       return 0;
     }
-    return ReadAt(from, what_.max_bytes, what_.max_entries, out);
+    return ReadAt(from, out);
   }
   int ReadNewest(std::vector<Entry>* out) {
     EntryMeta best;
@@ -327,16 +329,18 @@ class ColdRead {
         return 0;
       }
     }
-    return found ? ReadAt(best.index, what_.max_bytes, what_.max_entries, out) : 0;
+    return found ? ReadAt(best.index, out) : 0;
   }
-  int ReadAt(uint64_t from, uint64_t max_bytes, uint64_t max_entries, std::vector<Entry>* out) {
+  int ReadAt(uint64_t from, std::vector<Entry>* out) {
     for (const SegmentPtr& segment : view_.segments) {
       if (segment->last_index() < from) continue;
       // Mostly it is the one in which the entry was found just now.
       if (const int error = reader_.path() == segment->path ? 0 : reader_.Open(store_.fs(), *segment)) return error;
       reader_.MapThrough(view_.committed, folios_);
       const uint64_t end = std::min(segment->last_index() + 1, view_.end_index);
-      const int error = reader_.ReadEntries(std::min(from, end - 1), end, max_bytes, max_entries, out);
+      ReadPlan plan({what_.max_bytes, what_.max_entries, CHR_LOG_JOIN_BYTES_MIN(what_)});
+      if (const int error = reader_.PlanRead(std::min(from, end - 1), end, &plan)) return error;
+      const int error = reader_.ReadPlanned(plan, out);
       // A rewrite may have put a gap over the beginning of the log.
       if (error == 0) out->front().meta.BeginAt(view_.first_index, view_.first_offset);
       return error;

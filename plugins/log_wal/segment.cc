@@ -10,6 +10,7 @@
 
 #include "plugins/log_wal/mutation.h"
 #include "plugins/log_wal/packed.h"
+#include "plugins/log_wal/read_plan.h"
 #include "plugins/log_wal/salvaged_file.h"
 
 namespace chronik_log_wal {
@@ -25,29 +26,12 @@ uint32_t EncodeTimestampBound(const Segment& segment) {
 // Most reads need few rows, so a reader begins with one page of them and takes more as it goes on.
 constexpr uint64_t kRowsAtFirst = 64;
 constexpr uint64_t kRowsGrowthFactor = 8;
-constexpr uint64_t kRowsAtOnce = 4096;
+constexpr uint64_t kRowsAtOnce = 1024;
 constexpr uint64_t kRowsSearchedInMemory = 512;
 
 // What is written behind shares the disk with the journal. A frame that is to be committed waits for what the disk has
 // already taken, so that is never more than this: a sync of 64 MiB at once would cost 100 ms.
 constexpr uint64_t kPieceBytes = 1ull << 20;
-
-// Mapped pages are in no cache of the CPU, whose own prefetching stops at the end of each page.
-uint32_t Crc32cOfMapped(const uint8_t* data, size_t size) {
-  constexpr size_t kStepBytes = 1536;
-  constexpr size_t kAheadBytes = 4096;
-  constexpr size_t kLineBytes = 64;
-  uint32_t crc = 0;
-  for (; size >= kAheadBytes + kStepBytes; data += kStepBytes, size -= kStepBytes) {
-    for (size_t at = 0; at < kStepBytes; at += kLineBytes) __builtin_prefetch(data + kAheadBytes + at, 0, 2);
-    crc = Crc32c(data, kStepBytes, crc);
-  }
-  return Crc32c(data, size, crc);
-}
-
-bool Matches(const Buffer& payload, bool mapped, uint32_t crc) {
-  return crc == (mapped ? Crc32cOfMapped(payload.data(), payload.size()) : Crc32c(payload.data(), payload.size()));
-}
 
 }  // namespace
 
@@ -351,49 +335,43 @@ void ShortenTo(Segment& segment, uint64_t end, const Cut& cut) {
   segment.closed |= cut.next_offset < 0;  // an append would need the last row
 }
 
-int SegmentReader::ReadEntries(uint64_t from, uint64_t end, uint64_t max_bytes, uint64_t max_entries,
-                               std::vector<Entry>* out) {
-  // Rows first, then their payloads in one read, as they lie back to back.
-  const uint64_t count = std::min({end - from, kRowsAtOnce, max_entries == 0 ? kRowsAtOnce : max_entries});
-  std::vector<Row> rows;
-  uint64_t bytes = 0;
-  uint64_t stored = 0;  // of them, in .log
+int SegmentReader::PlanRead(uint64_t from, uint64_t end, ReadPlan* plan) {
   uint64_t number = 0;
   if (const int error = FindIndex(from, &number)) return error;
-  for (uint64_t i = 0; i < count && from < end; ++i) {
-    Row row;
-    int error = ReadNumbered(number + i, number + count, &row);
+  const uint64_t end_number = number + std::min(end - from, plan->rows_max());
+  for (Row row; number < end_number && from < end; ++number) {
+    int error = ReadNumbered(number, end_number, &row);
     const bool follows =
-        i == 0 ? row.meta.first_index() <= from && from <= row.meta.index : row.meta.first_index() == from;
+        plan->empty() ? row.meta.first_index() <= from && from <= row.meta.index : row.meta.first_index() == from;
     if (error == 0 && !follows) error = EBADMSG;
-    if (error == EBADMSG && !rows.empty()) break;  // whoever asks for it is told
+    if (error == EBADMSG && !plan->empty()) break;  // the read that begins at this row reports it
     if (error != 0) return error;
-    if (!rows.empty() && bytes + row.meta.size > max_bytes) break;
-    bytes += row.meta.size;
-    if (row.beside.size() == 0) stored += row.meta.size;
+    if (!plan->Add(row)) break;
     from = row.meta.index + 1;
-    rows.push_back(std::move(row));
-  }
-  const bool may_map = stored > 0 && stored == bytes && rows.back().meta.index <= map_through_;
-  Buffer all = may_map ? log_->Map(rows.front().stored_at, stored, folios_) : Buffer();
-  const bool mapped = all.size() > 0;
-  if (!mapped) all = Buffer::Allocate(bytes);
-  if (!mapped && stored > 0) {
-    if (const int error = ReadStored(*log_, rows.front().stored_at, all.writable(), stored)) return error;
-  }
-  size_t at = 0;
-  size_t beside_at = stored;  // behind the others
-  for (const Row& row : rows) {
-    const bool beside = row.beside.size() > 0;
-    if (beside) std::memcpy(all.writable() + beside_at, row.beside.data(), row.meta.size);
-    size_t& from_at = beside ? beside_at : at;
-    const Buffer payload = all.Slice(from_at, row.meta.size);
-    from_at += row.meta.size;
-    const bool sound = !verifies_ || Matches(payload, mapped, row.meta.crc);
-    if (!sound && !CHRONIK_MUTANT(payload_checksum_ignored)) return EBADMSG;
-    out->push_back({row.meta, payload});
   }
   return 0;
+}
+
+int SegmentReader::ReadPlanned(const ReadPlan& plan, std::vector<Entry>* out) {
+  const uint64_t stored = plan.stored_bytes();
+  const bool may_map = stored > 0 && stored == plan.bytes() && plan.last().index <= map_through_;
+  Buffer all = may_map ? log_->Map(plan.stored_at(), stored, folios_) : Buffer();
+  const bool mapped = all.size() > 0;
+  if (!mapped) all = Buffer::Allocate(plan.bytes());
+  if (!mapped && stored > 0) {
+    if (const int error = ReadStored(*log_, plan.stored_at(), all.writable(), stored)) return error;
+  }
+  const bool sound = !verifies_ || plan.MatchesChecksums(all.data(), mapped);
+  if (!sound && !CHRONIK_MUTANT(payload_checksum_ignored)) return EBADMSG;
+  plan.AppendEntries(std::move(all), out);
+  return 0;
+}
+
+int SegmentReader::ReadEntries(uint64_t from, uint64_t end, uint64_t max_bytes, uint64_t max_entries,
+                               std::vector<Entry>* out) {
+  ReadPlan plan({.max_bytes = max_bytes, .max_rows = max_entries});
+  if (const int error = PlanRead(from, end, &plan)) return error;
+  return ReadPlanned(plan, out);
 }
 
 }  // namespace chronik_log_wal

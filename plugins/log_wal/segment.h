@@ -118,6 +118,7 @@ struct Cut {
 int ReadCut(FileSystem& fs, const Segment& segment, uint64_t index, Cut* cut);
 void ShortenTo(Segment& segment, uint64_t end, const Cut& cut);
 
+class ReadPlan;
 class SalvagedFile;
 
 // EBADMSG: what was read is wrong, or missing. Any other errno is the file system's.
@@ -147,6 +148,9 @@ class SegmentReader {
   int FindOffset(int64_t offset, uint64_t end, uint64_t* number);
   // Entries of [from, end) as far as max_bytes and max_entries (0: no limit) go, at least one.
   int ReadEntries(uint64_t from, uint64_t end, uint64_t max_bytes, uint64_t max_entries, std::vector<Entry>* out);
+  // The two steps of that: the rows, then their payloads in one read, as they lie back to back.
+  int PlanRead(uint64_t from, uint64_t end, ReadPlan* plan);
+  int ReadPlanned(const ReadPlan& plan, std::vector<Entry>* out);
 
  private:
   int LoadPlainRows(uint64_t number, uint64_t count);

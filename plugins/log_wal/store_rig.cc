@@ -387,7 +387,7 @@ bool StoreRig::WaitAll() {
 chr_status StoreRig::Read(uint64_t id, uint32_t by, int64_t key, uint64_t end, uint64_t max_bytes, uint32_t max_entries,
                           std::vector<LogEntry>* out) {
   const uint64_t tag = next_tag_++;
-  const chr_log_read what{sizeof what, by, key, end, max_bytes, max_entries, 0, tag};
+  const chr_log_read what{sizeof what, by, key, end, max_bytes, max_entries, join_bytes_min_, tag};
   chr_log_slice slice{};
   const chr_status status = store_->Read(handles_.at(id), what, &slice);
   if (status != CHR_PENDING) {

@@ -137,6 +137,7 @@ class StoreRig {
   // bounds; trouble() says how.
   chr_status Read(uint64_t id, uint32_t by, int64_t key, uint64_t end, uint64_t max_bytes, uint32_t max_entries,
                   std::vector<LogEntry>* out);
+  void JoinFrom(uint32_t bytes) { join_bytes_min_ = bytes; }  // in all later reads
   chr_status ReadImage(uint64_t id, LogImage* out);
   const std::string& trouble() const { return trouble_; }
 
@@ -150,6 +151,7 @@ class StoreRig {
   std::atomic<uint64_t> next_tag_ = 1;  // a test may rewrite beside its reads
   chr_status refused_ = CHR_OK;
   uint32_t hints_ = 0;
+  uint32_t join_bytes_min_ = 0;
   std::string trouble_;
 
   std::mutex mutex_;
