@@ -433,6 +433,8 @@ TEST_F(DamageTest, AJournalFileThatWasCutShortIsNotTakenForATornWrite) {
     EXPECT_TRUE(message_.ends_with("docs/recovery.md")) << message_;
   }
   disk_->Put(path, whole.substr(0, frame));
+  EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT) << "the receipt has later frames";
+  RemoveReceipt();
   Boot();
   ASSERT_EQ(rig_->host().warnings().size(), 1u) << "a power failure may end a file at a block, too";
   EXPECT_NE(rig_->host().warnings()[0].find(path), std::string::npos);

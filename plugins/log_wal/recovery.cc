@@ -145,9 +145,9 @@ Failure Recovery::CheckMark() {
       return Corrupt(found.file.path + " at " + std::to_string(found.end) +
                      ": a frame is damaged that had reached the disk");
     }
+    if (Failure f = CheckLength(found, mark != marked_.end() && mark->second == found.last_frame()); !f.ok()) return f;
     if (receipts_[found.file.header.file_id] > found.last_frame())
       return Corrupt(found.Place(found.end) + ": the last commit is missing, though it has a receipt");
-    if (Failure f = CheckLength(found, mark != marked_.end() && mark->second == found.last_frame()); !f.ok()) return f;
   }
   return CheckNewestJournals();
 }

@@ -57,7 +57,7 @@ class SubmitArrays {
   }
   // LS-35: every test runs with changing hints, known and unknown.
   void AddHints() {
-    for (chr_log_op& op : ops_) op.flags = static_cast<uint32_t>(op.tag / 3 * 0x9E3779B1U);
+    for (chr_log_op& op : ops_) op.flags |= static_cast<uint32_t>(op.tag / 3 * 0x9E3779B1U) & ~CHR_LOG_DEFER_SYNC;
   }
   std::span<const chr_log_op> ops() const { return ops_; }
 
