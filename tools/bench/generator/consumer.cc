@@ -7,6 +7,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <span>
+#include <type_traits>
+#include <vector>
 
 #include "kernel/base/endian.h"
 #include "kernel/protocol/generated/fetch.h"
@@ -29,6 +32,9 @@ constexpr size_t kPreferredReplicaBytes = 4;
 constexpr int32_t kFetchBytesMax = 50 << 20;
 constexpr int32_t kPartitionBytesMax = 1 << 20;
 constexpr int32_t kFetchWaitMs = 500;
+
+// For smaller batches, a copy costs less than two system calls for each.
+constexpr int64_t kSmallBatchBytes = 8 << 10;
 
 constexpr std::chrono::seconds kEmptyFetchesMax{120};
 
@@ -58,12 +64,28 @@ void SendFetch(client::KafkaConnection& connection, const std::string& topic, co
   connection.Write(client::EncodeRequest(request, kFetchVersion, connection.NextCorrelationId()));
 }
 
+// Batches that were received in one piece. It stands in for the connection.
+class Received {
+ public:
+  Received(client::KafkaConnection& connection, size_t size) : bytes_(size) { connection.Read(bytes_); }
+  void Read(std::span<uint8_t> out) {
+    std::ranges::copy(std::span(bytes_).subspan(at_, out.size()), out.begin());
+    at_ += out.size();
+  }
+  void Skip(size_t size) { at_ += size; }
+
+ private:
+  std::vector<uint8_t> bytes_;
+  size_t at_ = 0;
+};
+
 // Reads `size` bytes of batches. The last one may be incomplete, and is then fetched again.
-Totals ReadBatches(client::KafkaConnection& connection, size_t size, const std::string& context, Partition& partition) {
+template <class Source>
+Totals ReadBatches(Source& source, size_t size, const std::string& context, Partition& partition) {
   Totals totals;
   std::array<uint8_t, records::kBatchHeaderBytes> header{};
   while (size >= header.size() && partition.start_offset < partition.end_offset) {
-    connection.Read(header);
+    source.Read(header);
     size -= header.size();
     const auto base_offset = LoadBig<int64_t>(header.data() + records::kBaseOffsetAt);
     const int64_t bytes =
@@ -80,12 +102,18 @@ Totals ReadBatches(client::KafkaConnection& connection, size_t size, const std::
     }
     const size_t payload = static_cast<size_t>(bytes) - header.size();
     if (payload > size) break;
-    connection.Skip(payload);
+    source.Skip(payload);
     size -= payload;
     partition.start_offset += count;
     totals += {1, count, bytes};
+    if constexpr (!std::is_same_v<Source, Received>) {
+      if (bytes >= kSmallBatchBytes) continue;
+      Received rest(source, size);
+      totals += ReadBatches(rest, size, context, partition);
+      return totals;
+    }
   }
-  connection.Skip(size);
+  source.Skip(size);
   return totals;
 }
 
