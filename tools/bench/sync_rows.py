@@ -109,6 +109,8 @@ def backlog_rate(broker: Any, _seconds: int) -> float:
 
 def beside_backlog(broker: Any, seconds: int) -> float:
     write_backlog(broker)
+    backlog.evict(broker.root)
+    brokers.await_still()  # the writes have taken huge pages, which kept_memory cannot hold
     with concurrent.futures.ThreadPoolExecutor() as pool:
         live = pool.submit(latency, broker, 1000, seconds)
         while not live.done():
@@ -127,5 +129,5 @@ ROWS = [
     Row("cached replay, batches of 200 B, MB/s", functools.partial(cached_replay, 200, 150_000), reads=True),
     Row("cached replay, batches of 1 MB, MB/s", functools.partial(cached_replay, 10**6, 1000), reads=True),
     Row("backlog from disk, MB/s", backlog_rate, reads=True),
-    Row("p99.9 of writes beside that backlog, ms", beside_backlog, less_is_better=True, reads=True),
+    Row("p99.9 of writes beside that backlog, ms", beside_backlog, less_is_better=True),
 ]
