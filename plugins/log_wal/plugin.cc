@@ -92,8 +92,7 @@ const chr_option kOptions[] = {
      "whenever a consumer reads the partition from its files.",
      0},
     {"read_ahead", "bytes", "16MiB", "0..256MiB",
-     "Memory for reading one fetch ahead of the consumers that lag, about 1 MiB for each of their partitions. Half "
-     "of it also serves to read up to four fetches ahead of a consumer that waits for the disk. Capped "
+     "Memory for reading one fetch ahead of the consumers that lag, about 1 MiB for each of their partitions. Capped "
      "at a sixteenth of the store's share of the memory budget.",
      0},
     {"flush_threads", "int", "4", "1..64",

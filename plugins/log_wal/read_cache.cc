@@ -13,30 +13,12 @@ uint64_t PayloadBytes(const std::vector<Entry>& entries) {
   return bytes;
 }
 
-bool ReadCache::Reserve(const Key& key, uint64_t bytes, uint32_t distance) {
+bool ReadCache::Reserve(const Key& key, uint64_t bytes) {
   const std::scoped_lock lock(mutex_);
   if (bytes > capacity_bytes_ - unused_bytes_ || items_.contains(key)) return false;
-  if (distance > 1 && unused_bytes_ + bytes > capacity_bytes_ / 2) return false;
   items_[key].bytes = bytes;
   unused_bytes_ += bytes;
   return true;
-}
-
-void ReadCache::Link(const Key& key, int64_t next_offset) {
-  const std::scoped_lock lock(mutex_);
-  if (const auto at = items_.find(key); at != items_.end()) at->second.next_offset = next_offset;
-}
-
-std::optional<ReadCache::Ahead> ReadCache::FirstUnread(Ahead from, uint32_t distance_max) {
-  const std::scoped_lock lock(mutex_);
-  for (; from.distance <= distance_max; ++from.distance) {
-    const auto at = items_.find(from.key);
-    if (at == items_.end()) return from;
-    const std::optional<int64_t> next_offset = at->second.next_offset;
-    if (!next_offset) break;
-    from.key.offset = *next_offset;
-  }
-  return std::nullopt;
 }
 
 void ReadCache::Complete(const Key& key, std::vector<Entry> entries, uint64_t now_ns) {

@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <optional>
 #include <vector>
 
 #include "plugins/log_wal/format.h"
@@ -34,20 +33,9 @@ class ReadCache {
 
   explicit ReadCache(uint64_t capacity_bytes) : capacity_bytes_(capacity_bytes) {}
 
-  // A read ahead of a consumer. Distance 1 is the one that the consumer asks for next.
-  struct Ahead {
-    Key key;
-    uint32_t distance = 1;
-  };
-
   // Whether the caller is to read `key` and call Complete. Results that wait for their consumer are not evicted: with
-  // more consumers than fit, everything would be read twice. Half of the capacity is kept for distance 1, so that a few
-  // consumers do not take it from all others.
-  bool Reserve(const Key& key, uint64_t bytes, uint32_t distance = 1);
-  // Tells where the read after `key` begins, which is known once its rows are read.
-  void Link(const Key& key, int64_t next_offset);
-  // Follows the links to the first read that is not reserved. Empty if a link is missing, or beyond `distance_max`.
-  std::optional<Ahead> FirstUnread(Ahead from, uint32_t distance_max);
+  // more consumers than fit, everything would be read twice.
+  bool Reserve(const Key& key, uint64_t bytes);
   // Without entries it cancels the reservation. Runs the waiters.
   void Complete(const Key& key, std::vector<Entry> entries, uint64_t now_ns);
   // Empty if there is no result, or it reaches `end_index`.
@@ -61,7 +49,6 @@ class ReadCache {
   struct Item {
     std::vector<Entry> entries;  // empty while they are read
     std::vector<std::function<void()>> waiters;
-    std::optional<int64_t> next_offset;
     uint64_t bytes = 0;
     uint64_t read_at_ns = 0;
     bool used = false;

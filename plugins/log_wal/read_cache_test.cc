@@ -5,8 +5,6 @@
 
 #include <gtest/gtest.h>
 
-#include <future>
-
 #include "plugins/log_wal/store_fixture.h"
 
 namespace chronik_log_wal {
@@ -52,81 +50,6 @@ TEST(ReadCacheTest, WaitersRunAlsoIfNothingIsKept) {
     EXPECT_TRUE(cache.empty());
     EXPECT_TRUE(cache.Reserve(KeyAt(1), 100));
   }
-}
-
-TEST(ReadCacheTest, HalfOfTheCapacityIsKeptForTheNextReadOfEachConsumer) {
-  ReadCache cache(100);
-  EXPECT_TRUE(cache.Reserve(KeyAt(1), 25, 1));
-  EXPECT_TRUE(cache.Reserve(KeyAt(2), 25, 2));
-  EXPECT_FALSE(cache.Reserve(KeyAt(3), 25, 3));
-  EXPECT_TRUE(cache.Reserve(KeyAt(9), 50, 1));
-}
-
-TEST(ReadCacheTest, LinksLeadToTheFirstUnreadKey) {
-  ReadCache cache(100);
-  ASSERT_TRUE(cache.Reserve(KeyAt(1), 10));
-  EXPECT_FALSE(cache.FirstUnread({KeyAt(1)}, 4)) << "its rows are not read yet";
-  cache.Link(KeyAt(1), 7);
-  EXPECT_FALSE(cache.FirstUnread({KeyAt(1)}, 1));
-  const ReadCache::Ahead unread = cache.FirstUnread({KeyAt(1)}, 2).value_or(ReadCache::Ahead());
-  EXPECT_EQ(unread.key, KeyAt(7));
-  EXPECT_EQ(unread.distance, 2U);
-}
-
-class OverlappingReadsTest : public StoreTest {
- protected:
-  static constexpr size_t kBytes = 2000;
-  static constexpr uint64_t kEntries = 20;
-
-  void SetUp() override {
-    Options options = BulkOptions();
-    options.tail_bytes_max = 0;
-    Boot(options);
-    ASSERT_TRUE(rig_->Open(1).ok());
-    for (uint64_t i = 0; i < kEntries; ++i) {
-      const LogEntry entry{i + 1, 1, static_cast<int64_t>(i), 0, 1, 1, PayloadOf(i, kBytes)};
-      ASSERT_EQ(rig_->Wait(rig_->Append(1, {entry})), CHR_OK);
-    }
-    AwaitFlusher();
-    tasks_before_ = rig_->host().AwaitTasks();
-  }
-  uint64_t Begin(int64_t offset) {
-    return rig_->BeginRead(1, {sizeof(chr_log_read), CHR_LOG_BY_OFFSET, offset, kEntries + 1, kBytes, 0, 0, 0});
-  }
-  void Expect(uint64_t tag, uint64_t offset) {
-    std::vector<LogEntry> read;
-    ASSERT_EQ(rig_->AwaitRead(tag, &read), CHR_OK);
-    ASSERT_EQ(read.size(), 1U);
-    EXPECT_TRUE(read.front().payload == PayloadOf(offset, kBytes)) << offset;
-  }
-  // The host has one thread, so later tasks wait until the promise is fulfilled.
-  void HoldHost(std::promise<void>& released) {
-    ASSERT_TRUE(rig_->store().PostBlocking([until = released.get_future().share()] { until.wait(); }));
-    ++tasks_before_;
-  }
-  uint64_t SegmentReads() { return rig_->host().AwaitTasks() - tasks_before_; }
-
-  uint64_t tasks_before_ = 0;
-};
-
-TEST_F(OverlappingReadsTest, ASingleReadIsFollowedByOneMore) {
-  Expect(Begin(0), 0);
-  EXPECT_EQ(SegmentReads(), 2U);
-}
-
-TEST_F(OverlappingReadsTest, AConsumerThatWaitedGetsFourReadsAhead) {
-  std::promise<void> own_read;
-  std::promise<void> read_ahead;
-  HoldHost(own_read);
-  const uint64_t first = Begin(0);
-  HoldHost(read_ahead);
-  own_read.set_value();
-  Expect(first, 0);
-  const uint64_t second = Begin(1);
-  read_ahead.set_value();
-  Expect(second, 1);
-  EXPECT_EQ(SegmentReads(), 2U + 4U);
-  for (uint64_t offset = 2; offset < kEntries; ++offset) Expect(Begin(static_cast<int64_t>(offset)), offset);
 }
 
 class ReadAheadTest : public StoreTest {

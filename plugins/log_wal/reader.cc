@@ -5,7 +5,6 @@
 #include <cerrno>
 #include <cstring>
 #include <memory>
-#include <optional>
 #include <utility>
 
 #include "plugins/log_wal/read_plan.h"
@@ -239,12 +238,20 @@ class ColdRead {
     return entries;
   }
 
-  // Starts what the consumer will ask for after `entries`.
+  // Starts the read that a consumer will ask for after `entries`. Small reads are not worth the guess.
   void ReadAheadOf(const std::vector<Entry>& entries) {
-    if (IsOfConsumer() && !entries.empty()) ReadAhead(entries.back().meta, PayloadBytes(entries));
+    if (!IsOfConsumer() || entries.empty()) return;
+    const EntryMeta& last = entries.back().meta;
+    const uint64_t bytes = PayloadBytes(entries);
+    if (bytes < std::min(kReadAheadBytesMin, store_.options().bulk_bytes) ||
+        last.index + 2 >= std::min(view_.end_index, view_.tail_start))
+      return;
+    chr_log_read what = what_;
+    what.key = last.next_offset();
+    const auto next = std::make_shared<ColdRead>(store_, group_, lane_, what, view_);
+    if (!store_.read_cache().Reserve(next->key(), std::max(bytes, what.max_bytes))) return;
+    if (!store_.PostBlocking([next] { next->RunAhead(); })) store_.read_cache().Complete(next->key(), {}, 0);
   }
-  // The consumer has waited for a read that was made ahead, so one at a time is too slow for it.
-  void OverlapReadsAhead() { distance_max_ = kOverlappingReads; }
 
   void Run() {
     std::vector<Entry> entries = FromCache();
@@ -262,27 +269,6 @@ class ColdRead {
  private:
   static constexpr int kAttempts = 100;
   static constexpr uint64_t kReadAheadBytesMin = 256 << 10;
-  static constexpr uint32_t kOverlappingReads = 4;
-
-  // This read has so many bytes, up to `last`. Small reads are not worth the guess.
-  void ReadAhead(const EntryMeta& last, uint64_t bytes) {
-    if (bytes < std::min(kReadAheadBytesMin, store_.options().bulk_bytes) ||
-        last.index + 2 >= std::min(view_.end_index, view_.tail_start))
-      return;
-    ReadCache& cache = store_.read_cache();
-    ReadCache::Ahead following{key(), distance_ + 1};
-    following.key.offset = last.next_offset();
-    cache.Link(key(), following.key.offset);
-    const std::optional<ReadCache::Ahead> unread = cache.FirstUnread(following, distance_max_);
-    if (!unread) return;
-    chr_log_read what = what_;
-    what.key = unread->key.offset;
-    const auto next = std::make_shared<ColdRead>(store_, group_, lane_, what, view_);
-    next->distance_ = unread->distance;
-    next->distance_max_ = distance_max_;
-    if (!cache.Reserve(next->key(), std::max(bytes, what.max_bytes), next->distance_)) return;
-    if (!store_.PostBlocking([next] { next->RunAhead(); })) cache.Complete(next->key(), {}, 0);
-  }
 
   // An error is left for the consumer's own read to report. A result that reaches the end is dropped, because a later
   // read may give more.
@@ -354,8 +340,6 @@ class ColdRead {
       const uint64_t end = std::min(segment->last_index() + 1, view_.end_index);
       ReadPlan plan({what_.max_bytes, what_.max_entries, CHR_LOG_JOIN_BYTES_MIN(what_)});
       if (const int error = reader_.PlanRead(std::min(from, end - 1), end, &plan)) return error;
-      // The rows tell where the next read begins, so it runs while this one waits for its payloads.
-      if (distance_ > 0) ReadAhead(plan.last(), plan.bytes());
       const int error = reader_.ReadPlanned(plan, out);
       // A rewrite may have put a gap over the beginning of the log.
       if (error == 0) out->front().meta.BeginAt(view_.first_index, view_.first_offset);
@@ -381,8 +365,6 @@ class ColdRead {
   View view_;
   SegmentReader reader_;
   Folios folios_ = Folios::kAny;
-  uint32_t distance_ = 0;  // in reads ahead of the consumer; 0 is its own
-  uint32_t distance_max_ = 1;
 };
 
 }  // namespace
@@ -412,13 +394,10 @@ chr_status Store::Read(chr_log_group* handle, const chr_log_read& what, chr_log_
   }
   if (what.by == CHR_LOG_BY_OFFSET) group->bytes_to_cache.store(2 * options_.segment_bytes);
   auto read = std::make_shared<ColdRead>(*this, group, handle->lane, what, std::move(view));
-  const auto after_waiting = [read] {
-    read->OverlapReadsAhead();
-    read->Run();
-  };
-  if (read->IsOfConsumer() && read_cache_.Await(read->key(), after_waiting)) return CHR_PENDING;
+  const auto run = [read] { read->Run(); };
+  if (read->IsOfConsumer() && read_cache_.Await(read->key(), run)) return CHR_PENDING;
   std::vector<Entry> entries = read->FromCache();
-  if (entries.empty()) return PostBlocking([read] { read->Run(); }) ? CHR_PENDING : CHR_E_NO_MEMORY;
+  if (entries.empty()) return PostBlocking(run) ? CHR_PENDING : CHR_E_NO_MEMORY;
   read->ReadAheadOf(entries);
   *out = MakeSlice(std::move(entries));
   return CHR_OK;

@@ -154,19 +154,10 @@ void FakeHost::Work() {
     if (tasks_.empty()) return;
     const auto task = std::move(tasks_.front());
     tasks_.pop_front();
-    ++tasks_begun_;
     lock.unlock();
     task();
     lock.lock();
-    ++tasks_ended_;
-    task_ended_.notify_all();
   }
-}
-
-uint64_t FakeHost::AwaitTasks() {
-  std::unique_lock lock(mutex_);
-  task_ended_.wait(lock, [&] { return tasks_.empty() && tasks_ended_ == tasks_begun_; });
-  return tasks_ended_;
 }
 
 Options SmallOptions() {
@@ -395,21 +386,14 @@ bool StoreRig::WaitAll() {
 
 chr_status StoreRig::Read(uint64_t id, uint32_t by, int64_t key, uint64_t end, uint64_t max_bytes, uint32_t max_entries,
                           std::vector<LogEntry>* out) {
-  return AwaitRead(BeginRead(id, {sizeof(chr_log_read), by, key, end, max_bytes, max_entries, join_bytes_min_, 0}),
-                   out);
-}
-
-uint64_t StoreRig::BeginRead(uint64_t id, chr_log_read what) {
-  what.tag = next_tag_++;
+  const uint64_t tag = next_tag_++;
+  const chr_log_read what{sizeof what, by, key, end, max_bytes, max_entries, join_bytes_min_, tag};
   chr_log_slice slice{};
-  if (const chr_status status = store_->Read(handles_.at(id), what, &slice); status != CHR_PENDING) {
-    const std::scoped_lock lock(mutex_);
-    reads_[what.tag] = {status, CopyOut(slice)};
+  const chr_status status = store_->Read(handles_.at(id), what, &slice);
+  if (status != CHR_PENDING) {
+    *out = CopyOut(slice);
+    return status;
   }
-  return what.tag;
-}
-
-chr_status StoreRig::AwaitRead(uint64_t tag, std::vector<LogEntry>* out) {
   std::unique_lock lock(mutex_);
   arrived_.wait(lock, [&] { return reads_.contains(tag); });
   *out = std::move(reads_[tag].entries);

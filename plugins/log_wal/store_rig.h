@@ -64,7 +64,6 @@ class FakeHost {
   const chr_host* get() const { return &host_; }
   std::vector<std::string> fatal_reports();
   std::vector<std::string> warnings();
-  uint64_t AwaitTasks();                     // until no blocking task is left; how many have run so far
   void OnFatal(std::function<void()> hook);  // runs inside the report
   // Whatever the store does takes so long from now on, by its clock.
   void EverythingTakes(std::chrono::nanoseconds step) { clock_step_ns_ = static_cast<uint64_t>(step.count()); }
@@ -80,10 +79,7 @@ class FakeHost {
   chr_host_config config_{};
   std::mutex mutex_;
   std::condition_variable wake_;
-  std::condition_variable task_ended_;
   std::deque<std::function<void()>> tasks_;
-  uint64_t tasks_begun_ = 0;
-  uint64_t tasks_ended_ = 0;
   std::vector<std::string> fatal_;
   std::vector<std::string> warnings_;
   std::function<void()> on_fatal_;
@@ -141,9 +137,6 @@ class StoreRig {
   // bounds; trouble() says how.
   chr_status Read(uint64_t id, uint32_t by, int64_t key, uint64_t end, uint64_t max_bytes, uint32_t max_entries,
                   std::vector<LogEntry>* out);
-  // The two steps of Read. BeginRead returns the tag for AwaitRead.
-  uint64_t BeginRead(uint64_t id, chr_log_read what);
-  chr_status AwaitRead(uint64_t tag, std::vector<LogEntry>* out);
   void JoinFrom(uint32_t bytes) { join_bytes_min_ = bytes; }  // in all later reads
   chr_status ReadImage(uint64_t id, LogImage* out);
   const std::string& trouble() const { return trouble_; }
