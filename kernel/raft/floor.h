@@ -44,7 +44,7 @@ using LogReports = std::map<NodeId, LogReport>;
 // Empty until each of `others` has reported.
 std::optional<Floor> FloorOf(const LogReports& reports, const std::vector<NodeId>& others);
 
-// What a replica knows that has found an UnsyncedMark at its start.
+// The term and witness with which a replica has found an UnsyncedMark at its start.
 struct Doubt {
   Term term;  // of its hard state
   NodeId witness;
