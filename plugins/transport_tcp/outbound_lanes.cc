@@ -45,7 +45,7 @@ void OutboundLanes::DialIfTooFew() {
     dialer_ = std::make_shared<StripeDialer>(
         env_, Attach{static_cast<uint8_t>(lane), listener_.token}, listener_.identity,
         [this, lane](auto connection, const std::string& failure) { OnDialled(lane, std::move(connection), failure); });
-    return dialer_->Start(listener_.endpoint);
+    return dialer_->Start(listener_.endpoint, listener_.attempt);
   }
 }
 

@@ -20,6 +20,7 @@ class OutboundLanes {
     std::string identity;
     Token token;
     uint16_t version;
+    uint64_t attempt;  // that reached it
   };
 
   // `owner` becomes that of all stripes.

@@ -78,6 +78,6 @@ class Link {
 };
 
 // A connected socket, as the settings want it: plain or TLS. Takes the descriptor over.
-std::shared_ptr<apache::thrift::transport::TSocket> MakeDialledSocket(Env& env, int fd);
+std::shared_ptr<apache::thrift::transport::TSocket> MakeDialledSocket(Env& env, int fd, uint64_t attempt);
 
 }  // namespace chronik_transport_thrift

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 #include <memory>
 #include <span>
 #include <string>
@@ -47,6 +48,13 @@ class ClusterSecret {
   // has no other sessions to resume.
   static bool WasUsed(const SSL* ssl) { return SSL_session_reused(ssl) == 1; }
 
+  // While a comment is a key too, a peer may share only the comment, or refuse it by now, so a dialler's attempts offer
+  // the two in turn. Call this before the handshake of each connection, with the same number for all connections of an
+  // attempt. A connection without this call draws its key.
+  void SetAttempt(SSL* ssl, uint64_t attempt) const {
+    SSL_set_ex_data(ssl, OfferSlot(), const_cast<Key*>(&KeyFor(attempt)));
+  }
+
  private:
   using Digest = std::array<unsigned char, 32>;
   struct Key {
@@ -81,6 +89,10 @@ class ClusterSecret {
     return has_comment_ && host_ != nullptr && ClusterSecretFile::CommentIsKeyAt(host_->ClusterVersion());
   }
 
+  const Key& KeyFor(uint64_t attempt) const {
+    return CommentIsKey() && attempt % 2 == 1 ? keys_.back() : keys_.front();
+  }
+
   static Digest Derive(const std::string& secret, std::string_view label) {
     Digest digest{};
     if (EVP_Q_mac(nullptr, "HMAC", nullptr, "SHA256", nullptr, secret.data(), secret.size(),
@@ -94,6 +106,12 @@ class ClusterSecret {
   // Where a context keeps its ClusterSecret. Asio occupies the slot for application data.
   static int Slot() {
     static const int kSlot = SSL_CTX_get_ex_new_index(0, nullptr, nullptr, nullptr, nullptr);
+    return kSlot;
+  }
+
+  // Where a connection keeps the key that it offers.
+  static int OfferSlot() {
+    static const int kSlot = SSL_get_ex_new_index(0, nullptr, nullptr, nullptr, nullptr);
     return kSlot;
   }
 
@@ -115,11 +133,10 @@ class ClusterSecret {
   }
 
   static int Offer(SSL* ssl, const EVP_MD*, const unsigned char** identity, size_t* size, SSL_SESSION** session) {
-    const ClusterSecret& self = Of(ssl);
-    // A peer may share only the comment, or refuse it by now, so attempts draw one of the two.
+    const auto* chosen = static_cast<const Key*>(SSL_get_ex_data(ssl, OfferSlot()));
     unsigned char draw = 0;
     SSL_get_client_random(ssl, &draw, 1);
-    const Key& key = self.CommentIsKey() && draw % 2 == 0 ? self.keys_.back() : self.keys_.front();
+    const Key& key = chosen != nullptr ? *chosen : Of(ssl).KeyFor(draw);
     *identity = key.identity.data();
     *size = key.identity.size();
     *session = NewSession(ssl, key);
