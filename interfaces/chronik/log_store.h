@@ -14,7 +14,8 @@
  * but for entries that follow others relies on one that has not completed); an operation is atomic:
  * after a crash either all or nothing of it is there. A completed append of a durable store survives power loss. A
  * failed fsync poisons the instance: it calls the host's fatal(), then every operation in flight and every later call
- *   returns CHR_E_FATAL, and nothing is retried (fsync after a failed fsync may lie: Rebello et al., USENIX ATC 2020). */
+ *   returns CHR_E_FATAL, and nothing is retried (fsync after a failed fsync may lie: Rebello et al., USENIX ATC 2020).
+ */
 #ifndef CHRONIK_LOG_STORE_H
 #define CHRONIK_LOG_STORE_H
 
@@ -55,8 +56,8 @@ typedef struct chr_log_entry {
  *             later append replaces a gap or an entry before one.
  *   read      BY_INDEX finds the gap that covers the key. A gap that begins before end_index is returned whole.
  *   truncate  A prefix that would end inside a gap ends before it.
- *   rewrite   A gap replaces all entries that it covers, except those below first_index. A stored gap that a given entry
- *             overlaps is shortened. The store may keep a gap as several shorter ones, each with the payload. */
+ *   rewrite   A gap replaces all entries that it covers, except those below first_index. A stored gap that a given
+ * entry overlaps is shortened. The store may keep a gap as several shorter ones, each with the payload. */
 #define CHR_LOG_SPAN(entry) ((entry).reserved)
 #define CHR_LOG_FIRST_INDEX(entry) ((entry).index - (CHR_LOG_SPAN(entry) > 0 ? CHR_LOG_SPAN(entry) - 1 : 0))
 #endif
@@ -111,11 +112,12 @@ typedef struct chr_log_cqe {
 } chr_log_cqe;
 
 /* What to read: entries from the first one that satisfies `by` and `key`, up to but not including index `end_index`. */
-#define CHR_LOG_BY_INDEX 0u         /* entry.index == key */
-#define CHR_LOG_BY_OFFSET 1u        /* first entry with base_offset + offset_count > key, offset_count > 0 */
-#define CHR_LOG_BY_TIMESTAMP 2u     /* first entry with offset_count > 0 and max_timestamp >= key */
-#define CHR_LOG_BY_MAX_TIMESTAMP 3u /* the first data entry that has the largest max_timestamp of [first, end_index) \
-                                     */
+#define CHR_LOG_BY_INDEX 0u     /* entry.index == key */
+#define CHR_LOG_BY_OFFSET 1u    /* first entry with base_offset + offset_count > key, offset_count > 0 */
+#define CHR_LOG_BY_TIMESTAMP 2u /* first entry with offset_count > 0 and max_timestamp >= key */
+#define CHR_LOG_BY_MAX_TIMESTAMP                                                      \
+  3u /* the first data entry that has the largest max_timestamp of [first, end_index) \
+      */
 typedef struct chr_log_read {
   uint32_t struct_size;
   uint32_t by;
@@ -131,8 +133,9 @@ typedef struct chr_log_read {
 /* If this is not 0, the store may return consecutive entries of the result as one *joined* entry, which saves the work
  * for each of them. They have one term and one kind; each has offsets and a payload of at least so many bytes, and none
  * is a gap. The joined entry has the index of the LAST of them, the base_offset of the first, the sum of their
- * offset_counts, the largest max_timestamp, and their payloads back to back; CHR_LOG_SPAN is their number. end_index and
- * the limits apply to the entries as they are stored. Only a store with CHR_LOG_CAP_JOIN gets a value other than 0. */
+ * offset_counts, the largest max_timestamp, and their payloads back to back; CHR_LOG_SPAN is their number. end_index
+ * and the limits apply to the entries as they are stored. Only a store with CHR_LOG_CAP_JOIN gets a value other than 0.
+ */
 #define CHR_LOG_JOIN_BYTES_MIN(read) ((read).reserved)
 #endif
 
@@ -195,7 +198,7 @@ typedef struct chr_log_caps {
   uint32_t struct_size;
   uint32_t flags; /* CHR_LOG_CAP_* */
   uint64_t max_entry_bytes;
-  uint64_t max_inflight_bytes; /* per lane; one oversize operation is always admitted when nothing is in flight */
+  uint64_t max_inflight_bytes;   /* per lane; one oversize operation is always admitted when nothing is in flight */
   uint64_t max_checkpoint_bytes; /* at least 16 MiB */
   uint64_t max_groups;
   uint32_t max_lanes;
@@ -231,7 +234,7 @@ typedef struct chr_log_policy {
   uint32_t reserved;
   uint64_t segment_bytes; /* a store that frees space in units closes a unit at about this size */
   uint64_t segment_ms;    /* or at this age */
-  uint64_t erase_ms;      /* truncated and rewritten payloads leave all files within this time, or the store's minimum */
+  uint64_t erase_ms; /* truncated and rewritten payloads leave all files within this time, or the store's minimum */
 } chr_log_policy;
 #endif
 
@@ -246,8 +249,8 @@ typedef struct chr_log_store {
    * cheap for a group that is new: thousands may be created in a row. id > 0. [control] */
   chr_status (*open_group)(void* self, uint64_t id, uint32_t lane, int32_t create, chr_log_group** group,
                            chr_log_bounds* bounds, chr_error* err) CHR_NX;
-  /* Nothing of the group is in flight. Groups that are open at stop() need not be closed: destroy() frees their handles.
-   * [control] */
+  /* Nothing of the group is in flight. Groups that are open at stop() need not be closed: destroy() frees their
+   * handles. [control] */
   void (*close_group)(void* self, chr_log_group* group) CHR_NX;
   /* Deletes a closed group and its data for good; a group that does not exist is fine. [control] OK, PENDING or error
    */
@@ -270,14 +273,15 @@ typedef struct chr_log_store {
   chr_status (*checkpoint)(void* self, chr_log_group* group, chr_buf* out, chr_error* err) CHR_NX;
   chr_status (*stats)(void* self, chr_log_stats* out) CHR_NX; /* [any] */
   /* For log compaction. Both are NULL without CHR_LOG_CAP_REWRITE.
-   * Entries below *end_index, which goes down by a reset or restart only, can be rewritten now. At most last_index + 1. [io] */
+   * Entries below *end_index, which goes down by a reset or restart only, can be rewritten now. At most last_index + 1.
+   * [io] */
   chr_status (*rewritable)(void* self, chr_log_group* group, uint64_t* end_index) CHR_NX;
   /* Gives entries, in ascending order of index, other payloads and max_timestamps and frees the space of the old ones;
-   * all else of an entry must be as it is (CHR_E_INVALID). Entries below first_index by now are passed over. A read that
-   * began before may see either; one that begins after `done` sees the new. After a crash each entry is the old or the
-   * new one, and it may be the old one even after `done`. A failure leaves each entry old or new. One call a group at a
-   * time, beside any submit; none is pending at close_group. The array is valid during the call; the bytes stay valid
-   * and unchanged until `done`. [io] OK, PENDING or error */
+   * all else of an entry must be as it is (CHR_E_INVALID). Entries below first_index by now are passed over. A read
+   * that began before may see either; one that begins after `done` sees the new. After a crash each entry is the old or
+   * the new one, and it may be the old one even after `done`. A failure leaves each entry old or new. One call a group
+   * at a time, beside any submit; none is pending at close_group. The array is valid during the call; the bytes stay
+   * valid and unchanged until `done`. [io] OK, PENDING or error */
   chr_status (*rewrite)(void* self, chr_log_group* group, const chr_log_entry* entries, size_t count,
                         chr_done done) CHR_NX;
   /* --- end of 1.0: append below, never reorder --- */
@@ -295,9 +299,18 @@ typedef struct chr_log_store {
 #if CHR_TARGET_MINOR >= 3
   /* Holds until the next call or a restart, and changes no result. May be NULL. [io] */
   void (*set_policy)(void* self, chr_log_group* group, const chr_log_policy* policy) CHR_NX;
-  /* The disk space that the group takes, with its indexes and with deleted data that is not freed yet; an estimate where
-   * groups share files. May be NULL: the host then reports chr_log_bounds.bytes. [io] */
+  /* The disk space that the group takes, with its indexes and with deleted data that is not freed yet; an estimate
+   * where groups share files. May be NULL: the host then reports chr_log_bounds.bytes. [io] */
   chr_status (*disk_bytes)(void* self, chr_log_group* group, uint64_t* out) CHR_NX;
+#endif
+#if CHR_TARGET_MINOR >= 4
+  /* CHR_OK if a start has dropped operations of the group that may have completed, because it could not tell damage
+   * from a torn write; else CHR_E_NOT_FOUND. If they only added entries, `term` and `index` name the last of these.
+   * Otherwise both are UINT64_MAX. The answer holds, also after a restart, until forget_dropped. The replica does not
+   * vote before it has asked the others. May be NULL. [control] */
+  chr_status (*dropped)(void* self, chr_log_group* group, uint64_t* term, uint64_t* index) CHR_NX;
+  /* The group has again whatever it may have lost. Need not be durable. NULL exactly if `dropped` is. [io] */
+  void (*forget_dropped)(void* self, chr_log_group* group) CHR_NX;
 #endif
 } chr_log_store;
 #define CHR_LOG_STORE_1_0_SIZE (offsetof(chr_log_store, rewrite) + sizeof(void (*)(void)))

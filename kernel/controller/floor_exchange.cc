@@ -119,9 +119,13 @@ std::optional<std::vector<NodeId>> FloorExchange::OthersOf(GroupId group, const 
 }
 
 std::optional<raft::Floor> FloorExchange::FloorOf(GroupId group, const raft::LogReports& reports) const {
-  if (!strict_ && raft::Resolves(reports, doubts_.at(group))) return raft::FloorOf(reports, {});
   const auto others = OthersOf(group, reports);
-  return others ? raft::FloorOf(reports, *others) : std::nullopt;
+  if (const auto floor = others ? raft::FloorOf(reports, *others) : std::nullopt; floor || strict_) return floor;
+  const raft::Doubt& doubt = doubts_.at(group);
+  // The floor for a dropped write costs an election, which the report of a node that is up can spare.
+  const auto will_report = [&](NodeId node) { return !reports.contains(node) && context_.state().IsAlive(node); };
+  if (doubt.dropped && others && std::ranges::any_of(*others, will_report)) return std::nullopt;
+  return raft::Resolves(reports, doubt) ? std::optional(raft::ResolvedFloor(reports, doubt)) : std::nullopt;
 }
 
 void FloorExchange::NotePossibleLoss(GroupId group, const raft::LogReports& reports) {
@@ -138,6 +142,7 @@ void FloorExchange::NotePossibleLoss(GroupId group, const raft::LogReports& repo
 }
 
 std::string FloorExchange::PartitionName(GroupId group) const {
+  if (group == kMetaGroup) return "the metadata";
   const auto place = context_.state().image->FindGroup(group);
   if (!place) return "a deleted partition";
   return context_.state().image->FindTopic(place->topic)->name + "-" + std::to_string(place->partition.value);
@@ -194,7 +199,8 @@ void FloorExchange::Tick() {
 void FloorExchange::LogWaiting(const std::set<NodeId>& awaited) {
   const char* const why =
       strict_ ? R"(cluster.restart_check is "strict". If those are lost, start this node with "stamps")"
-              : "a crash may have lost their newest records. If those are lost, run `chronikctl partitions recover`";
+              : "a crash may have lost their newest records. If those are lost, see \"If a node does not return\" in "
+                "docs/durability.md";
   CHRONIK_LOG(kWarn) << held_.size() << " replicas take no part until they have heard from nodes "
                      << membership::ListOf({awaited.begin(), awaited.end()}) << ", because " << why;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // After a start, holds replicas back until the other replicas of their groups have reported their logs: those that may
-// have lost unsynced entries, and with cluster.restart_check = "strict" all. Every node answers such requests, whatever
-// its own setting. Drives raft/floor.h.
+// have lost entries in a crash, and with cluster.restart_check = "strict" all. Every node answers such requests,
+// whatever its own setting. Drives raft/floor.h.
 #pragma once
 
 #include <map>
@@ -25,7 +25,7 @@ class FloorExchange {
   void Start();
   // Before the replicas of the first image are opened. Later ones are younger than this process.
   void HoldPartitions(const metadata::MetadataImage& image);
-  // The partition's replica may have lost unsynced entries.
+  // The group's replica may have lost entries in a crash.
   void Request(GroupId group, const raft::Doubt& doubt);
   bool IsInDoubt(GroupId group) const { return doubts_.contains(group); }
   // An operator gives up what only absent nodes have. The replicas on these nodes then wait only for each other.

@@ -141,6 +141,18 @@ struct ContractLogStore::Slots {
     return Ask(self, "disk_bytes", Kind::kIo, none,
                [&](auto* me, auto*) { return me->real_.disk_bytes(me->self_, group, out); });
   }
+  static chr_status Dropped(void* self, chr_log_group* group, uint64_t* term, uint64_t* index) noexcept {
+    if (!CHR_HAS(chr_log_store, &Me(self)->real_, dropped)) return CHR_E_NOT_FOUND;
+    chr_error* const none = nullptr;
+    return Ask(self, "dropped", Kind::kControl, none,
+               [&](auto* me, auto*) { return me->real_.dropped(me->self_, group, term, index); });
+  }
+  static void ForgetDropped(void* self, chr_log_group* group) noexcept {
+    ContractLogStore* const me = Me(self);
+    if (!CHR_HAS(chr_log_store, &me->real_, forget_dropped)) return;
+    const ContractMonitor::Call scope(me->monitor_, "forget_dropped", Kind::kIo);
+    me->real_.forget_dropped(me->self_, group);
+  }
   static chr_status Submit(void* self, uint32_t lane, const chr_log_op* ops, size_t count, size_t* accepted) noexcept {
     return Me(self)->Submit(lane, ops, count, accepted);
   }
@@ -168,7 +180,9 @@ const chr_log_store& ContractLogStore::Table() {
                                         .set_cluster_version = &Slots::SetClusterVersion,
                                         .locate = &Slots::Locate,
                                         .set_policy = &Slots::SetPolicy,
-                                        .disk_bytes = &Slots::DiskBytes};
+                                        .disk_bytes = &Slots::DiskBytes,
+                                        .dropped = &Slots::Dropped,
+                                        .forget_dropped = &Slots::ForgetDropped};
   return kTable;
 }
 

@@ -183,6 +183,9 @@ Result<OpenedGroup> LogStore::OpenGroup(GroupId id, ShardId lane_id, bool create
   if (status < 0) return FromAbi(status, error.message);
   out.first_damaged = LogIndex(bounds.fault_lo);
   out.bounds = FromAbi(bounds);
+  if (raft::EntryId last; CHR_HAS(chr_log_store, &table_, dropped) &&
+                          table_.dropped(self_, out.handle, &last.term.value, &last.index.value) == CHR_OK)
+    out.dropped = last;
 
   status = ReadTerms(out.handle, &out.terms);
   if (status >= 0) {
@@ -300,6 +303,10 @@ void LogStore::Reset(ShardId lane_id, GroupHandle group, raft::EntryId last, Off
 
 void LogStore::SetPolicy(GroupHandle group, const chr_log_policy& policy) {
   if (CHR_HAS(chr_log_store, &table_, set_policy)) table_.set_policy(self_, group, &policy);
+}
+
+void LogStore::ForgetDropped(GroupHandle group) {
+  if (CHR_HAS(chr_log_store, &table_, forget_dropped)) table_.forget_dropped(self_, group);
 }
 
 uint64_t LogStore::DiskBytes(GroupHandle group) {

@@ -45,9 +45,10 @@ struct OpenedGroup {
   GroupHandle handle = nullptr;
   Bounds bounds;
   std::vector<raft::TermStart> terms;
-  Bytes checkpoint;                        // empty: none
-  std::optional<Error> checkpoint_damage;  // there is one, and it cannot be read
-  LogIndex first_damaged = {};             // entries from here on may fail when they are read; 0: none is known to
+  Bytes checkpoint;                           // empty: none
+  std::optional<Error> checkpoint_damage;     // there is one, and it cannot be read
+  LogIndex first_damaged = {};                // entries from here on may fail when they are read; 0: none is known to
+  std::optional<raft::EntryId> dropped = {};  // see raft::Doubt
 };
 
 // What to make durable as one unit. Completed with the store's verdict.
@@ -123,6 +124,7 @@ class LogStore {
 
   // See chr_log_store. Lane's thread.
   void SetPolicy(GroupHandle group, const chr_log_policy& policy);
+  void ForgetDropped(GroupHandle group);
   uint64_t DiskBytes(GroupHandle group);
   uint64_t PayloadBytes(GroupHandle group);
 

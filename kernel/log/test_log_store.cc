@@ -124,7 +124,9 @@ const chr_log_store& TestLogStore::table() {
       .set_cluster_version = nullptr,
       .locate = nullptr,
       .set_policy = nullptr,
-      .disk_bytes = nullptr};
+      .disk_bytes = nullptr,
+      .dropped = nullptr,
+      .forget_dropped = nullptr};
   return kTable;
 }
 

@@ -129,7 +129,7 @@ TEST(DeferredSync, TheMarkStaysUntilTheLogOnDiskReachesTheFloor) {
 }
 
 TEST(Doubt, AWholeWitnessOrALaterTermResolvesIt) {
-  const Doubt doubt{Term(3), NodeId(2)};
+  const Doubt doubt{Term(3), UnsyncedMark{NodeId(2)}};
   const LogReport whole{Term(3), At(7, 3), true, {}, {}, false};
   const LogReport below_floor{Term(3), At(7, 3), true, {}, {}, true};
   const LogReport learner{Term(4), At(9, 4), false, {}, {}, false};
@@ -140,8 +140,19 @@ TEST(Doubt, AWholeWitnessOrALaterTermResolvesIt) {
   EXPECT_FALSE(Resolves({{NodeId(2), below_floor}, {NodeId(3), learner}}, doubt));
 }
 
+TEST(Doubt, ALogWithTheDroppedEntriesResolvesItAndDeposesTheirLeader) {
+  const Doubt doubt{.term = Term(3), .dropped = At(7, 3)};
+  const LogReports behind{{NodeId(2), {Term(3), At(6, 3), true, {}, {}, false}}};
+  const LogReports whole{{NodeId(2), {Term(3), At(7, 3), true, {}, {}, false}}};
+  EXPECT_FALSE(Resolves(behind, doubt));
+  EXPECT_TRUE(Resolves(whole, doubt));
+  EXPECT_EQ(ResolvedFloor(whole, doubt), (Floor{Term(3), At(7, 3), At(7, 3)}));
+  EXPECT_FALSE(Resolves(whole, {Term(3), UnsyncedMark{}, At(7, 3)})) << "unsynced entries may have followed";
+  EXPECT_FALSE(Resolves(whole, {.term = Term(3), .dropped = At(UINT64_MAX, UINT64_MAX)}));
+}
+
 TEST(Doubt, ALossIsPossibleOnlyIfAMajorityHasCrashed) {
-  const Doubt doubt{Term(3), NodeId{}};
+  const Doubt doubt{Term(3), UnsyncedMark{}};
   const LogReport whole{Term(3), At(7, 3), true, {}, {}, false};
   const LogReport crashed{Term(3), At(7, 3), true, {}, {}, true};
   EXPECT_TRUE(MayHaveLostCommitted({}, doubt, 1));

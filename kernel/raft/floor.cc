@@ -7,6 +7,22 @@
 #include "kernel/raft/core.h"
 
 namespace chronik::raft {
+namespace {
+
+// A leader of a later term had all entries that were committed in earlier ones.
+bool HasUnsynced(const LogReports& reports, Term term, const UnsyncedMark& mark) {
+  return std::ranges::any_of(reports, [&](const auto& row) {
+    const auto& [node, report] = row;
+    return report.votes && (report.last.term > term || (node == mark.witness && !report.below_floor));
+  });
+}
+
+bool Reaches(const LogReports& reports, EntryId entry) {
+  return std::ranges::any_of(reports,
+                             [&](const auto& row) { return row.second.votes && IsUpToDate(row.second.last, entry); });
+}
+
+}  // namespace
 
 // Only logs that can win an election count, or the group might never elect anybody. A leader may count an
 // acknowledgement of an entry that is not on its own disk yet.
@@ -22,19 +38,23 @@ std::optional<Floor> FloorOf(const LogReports& reports, const std::vector<NodeId
   return floor;
 }
 
-// A leader of a later term had all entries that were committed in earlier ones.
 bool Resolves(const LogReports& reports, const Doubt& doubt) {
-  return std::ranges::any_of(reports, [&doubt](const auto& row) {
-    const auto& [node, report] = row;
-    return report.votes && (report.last.term > doubt.term || (node == doubt.witness && !report.below_floor));
-  });
+  return (!doubt.unsynced || HasUnsynced(reports, doubt.term, *doubt.unsynced)) &&
+         (!doubt.dropped || Reaches(reports, *doubt.dropped));
+}
+
+// The leader may be among the silent ones, and count on the dropped entries.
+Floor ResolvedFloor(const LogReports& reports, const Doubt& doubt) {
+  Floor floor = FloorOf(reports, {}).value_or(Floor{});
+  if (doubt.dropped && floor.term <= doubt.term) floor = {doubt.term, floor.last, *doubt.dropped};
+  return floor;
 }
 
 // Every majority has one of the whole logs if those are too many for a majority to do without.
 bool MayHaveLostCommitted(const LogReports& reports, const Doubt& doubt, size_t voters) {
   const auto is_whole = [](const auto& row) { return row.second.votes && !row.second.below_floor; };
   const size_t majority = (voters / 2) + 1;
-  return !Resolves(reports, doubt) &&
+  return doubt.unsynced && !HasUnsynced(reports, doubt.term, *doubt.unsynced) &&
          static_cast<size_t>(std::ranges::count_if(reports, is_whole)) + majority <= voters;
 }
 

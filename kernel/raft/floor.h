@@ -5,8 +5,8 @@
 // for their state. It then adopts the highest term without a vote in it, and supports no candidate, itself included,
 // whose log is behind the best one. This holds if at most one replica of the group was rolled back at a time.
 //
-// A replica with an UnsyncedMark has kept its term and vote, and may have lost only the end of its log. It can often do
-// with fewer reports: see Doubt.
+// A replica that has crashed may know more about what it can have lost. It can then often do with fewer reports: see
+// Doubt.
 #pragma once
 
 #include <map>
@@ -44,16 +44,20 @@ using LogReports = std::map<NodeId, LogReport>;
 // Empty until each of `others` has reported.
 std::optional<Floor> FloorOf(const LogReports& reports, const std::vector<NodeId>& others);
 
-// The term and witness with which a replica has found an UnsyncedMark at its start.
+// The reasons for which a replica may have lost something in a crash. It has at least one of them.
 struct Doubt {
   Term term;  // of its hard state
-  NodeId witness;
+  std::optional<UnsyncedMark> unsynced = {};
+  // Its store has dropped a write that looked torn, and may instead have been damaged after it was acknowledged. This
+  // is the last entry of that write. If the write is unreadable or had a vote, it is higher than any entry.
+  std::optional<EntryId> dropped = {};
 };
 
-// Whether one of the reported logs is sure to have all committed entries that the replica may have lost. Then the
-// floor of these reports is high enough, whoever else has not reported.
+// Whether the reported logs are sure to have all committed entries that the replica may have lost. Then ResolvedFloor
+// is high enough, whoever else has not reported.
 bool Resolves(const LogReports& reports, const Doubt& doubt);
-// Whether committed entries may be gone from all `voters` of the group, of which the replica is one.
+Floor ResolvedFloor(const LogReports& reports, const Doubt& doubt);
+// Whether unsynced committed entries may be gone from all `voters` of the group, of which the replica is one.
 bool MayHaveLostCommitted(const LogReports& reports, const Doubt& doubt, size_t voters);
 
 // The voters according to the best log, for a group whose members are known from its log alone.

@@ -3,6 +3,7 @@
 // gets its floor after a crash.
 #include <algorithm>
 
+#include "kernel/base/mutation.h"
 #include "kernel/records/batch.h"
 #include "kernel/replica/replica.h"
 
@@ -27,6 +28,13 @@ bool Replica::HasTransaction(const std::vector<log::Entry>& entries) {
   });
 }
 
+void Replica::NoteDoubt() {
+  raft::Doubt doubt{.term = opened_.bounds.hard_state.term};
+  if (!CHRONIK_MUTANT(unsynced_mark_is_ignored)) doubt.unsynced = opened_.bounds.hard_state.unsynced;
+  if (options_.request_floor && !CHRONIK_MUTANT(dropped_commit_is_ignored)) doubt.dropped = opened_.dropped;
+  if (doubt.unsynced || doubt.dropped) in_doubt_ = std::make_unique<InDoubt>(InDoubt{doubt, {}});
+}
+
 // The only member of a group has nobody to wait for. It asks all the same, so that its owner reports the possible loss.
 void Replica::RequestFirstFloor() {
   if (!in_doubt_ || in_doubt_->requested) return;
@@ -39,7 +47,10 @@ void Replica::RequestFirstFloor() {
 // The replica whose log set the floor may have lost power since, and then nobody could be elected.
 void Replica::RequestLowerFloor() {
   if (!in_doubt_ || !floor_) return;
-  if (!raft_->is_below_floor()) return in_doubt_.reset();
+  if (!raft_->is_below_floor()) {
+    if (in_doubt_->doubt.dropped) store_.ForgetDropped(handle_);
+    return in_doubt_.reset();
+  }
   const Instant now = executor_.Now();
   if (soft_state().leader != ReplicaId{} || in_doubt_->requested > now - kBetweenFloorRequests) return;
   in_doubt_->requested = now;

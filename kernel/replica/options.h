@@ -34,8 +34,8 @@ struct Options {
   uint32_t replay_bytes = 1 << 20;            // of one read of entries to apply after a restart
   // Whether a follower that is behind may store `bytes`, with about `rest_bytes` to come. Empty: always.
   std::function<bool(uint64_t bytes, uint64_t rest_bytes)> admit_catch_up = {};
-  // Asks the owner for a call of Replica::SetFloor, after a start that may have lost unsynced entries. Needed if syncs
-  // were ever deferred.
+  // Asks the owner for a call of Replica::SetFloor, after a start that may have lost entries. Needed if syncs were ever
+  // deferred. Without it, a write that the store has dropped counts as torn.
   std::function<void(const raft::Doubt&)> request_floor = {};
 };
 

@@ -64,8 +64,7 @@ Status Replica::Start() {
                                           std::to_string(bounds.last_index.value) + ", but entry " +
                                           std::to_string(bounds.hard_state.commit.value) + " was committed"};
   }
-  if (const auto& mark = bounds.hard_state.unsynced; mark && !CHRONIK_MUTANT(unsynced_mark_is_ignored))
-    in_doubt_ = std::make_unique<InDoubt>(InDoubt{{bounds.hard_state.term, mark->witness}, {}});
+  NoteDoubt();
   OpenGroup(std::move(opened_), std::move(configurations_));
   return {};
 }

@@ -233,7 +233,7 @@ class Replica final : private Ticked, private RepairHost, private CatchUpHost {
     LogIndex through;
     Instant sent;
   };
-  // The replica has started with a raft::UnsyncedMark, and its log has not reached the floor yet.
+  // The replica has started with a raft::Doubt, and its log has not reached the floor yet.
   struct InDoubt {
     raft::Doubt doubt;
     std::optional<Instant> requested;  // a floor, last
@@ -309,6 +309,7 @@ class Replica final : private Ticked, private RepairHost, private CatchUpHost {
 
   // deferred_sync.cc
   static bool HasTransaction(const std::vector<log::Entry>& entries);
+  void NoteDoubt();
   void RequestFirstFloor();
   void RequestLowerFloor();
 

@@ -6,7 +6,7 @@ chronik_library(log_wal_core
     read_plan.cc
     eraser.cc lane_table.cc segment_copier.cc segment_loader.cc staging_pool.cc store.cc submit.cc trash.cc
     ballast.cc early_references.cc flipped_bit.cc found_journal.cc frame_salvage.cc gatherer.cc salvaged_file.cc
-    journal_writer.cc receipts.cc sync_threads.cc
+    dropped_commits.cc journal_writer.cc receipts.cc sync_threads.cc
   PUBLIC chronik_interfaces isal zstd Threads::Threads)
 set_target_properties(log_wal_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 chronik_plugin(log_wal SOURCES plugin.cc LIBS log_wal_core)
@@ -16,8 +16,8 @@ if(CHRONIK_TESTS)
   chronik_test(log_wal_bulk_test SOURCES bulk_test.cc deferred_sync_test.cc early_references_test.cc read_cache_test.cc
     read_plan_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_crash_test SOURCES crash_test.cc LIBS log_wal_rig)
-  chronik_test(log_wal_damage_test SOURCES damage_test.cc damaged_files_test.cc frame_salvage_test.cc
-    misplaced_record_test.cc LIBS log_wal_rig)
+  chronik_test(log_wal_damage_test SOURCES damage_test.cc damaged_files_test.cc dropped_commits_test.cc
+    frame_salvage_test.cc misplaced_record_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_posix_file_system_test SOURCES locked_mapping_test.cc posix_file_system_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_store_test SOURCES store_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_lanes_test SOURCES gatherer_test.cc journals_test.cc lanes_test.cc sync_threads_test.cc

@@ -206,6 +206,10 @@ class FaultyMount final : public FileSystem {
     return 0;
   }
   int Lock(const std::string&) override { return 0; }
+  uint64_t BootId() override {
+    const std::scoped_lock lock(disk_->mutex_);
+    return disk_->boot_id_;
+  }
 
  private:
   int Name(const FaultyDisk::NameChange& change) {
@@ -243,6 +247,7 @@ std::shared_ptr<FaultyDisk> FaultyDisk::Copy() const {
     file->directory = inode->directory;
   }
   copy->platter_names_ = copy->names_;
+  copy->boot_id_ = boot_id_ + 1;
   return copy;
 }
 
@@ -413,6 +418,7 @@ void FaultyDisk::Reboot() {
   dead_ = false;
   crash_at_ = 0;
   ++epoch_;
+  ++boot_id_;
 }
 
 void FaultyDisk::KeepSector(Inode& inode, uint64_t sector) {

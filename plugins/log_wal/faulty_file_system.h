@@ -157,6 +157,7 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
     uint64_t bytes = 0;
   } file_limit_;
   uint64_t epoch_ = 1;
+  uint64_t boot_id_ = 1;
   bool dead_ = false;
 };
 

@@ -9,6 +9,7 @@
 #include "plugins/log_wal/file_system.h"
 #include "plugins/log_wal/flipped_bit.h"
 #include "plugins/log_wal/format.h"
+#include "plugins/log_wal/replace_file.h"
 #include "plugins/log_wal/salvaged_file.h"
 
 namespace chronik_log_wal {
@@ -95,23 +96,11 @@ int FlushMark::Write() {
     if (noted_ == written_) return 0;
     sequences = noted_;
   }
-  if (const int error = Put(sequences)) return error;
+  if (const int error = ReplaceFile(fs_, directory_, path_, Encode(sequences))) return error;
   const std::scoped_lock lock(mutex_);
   written_ = std::move(sequences);
   found_is_written_ = true;
   return 0;
-}
-
-// Written beside and renamed, so that a cut leaves one mark or the other.
-int FlushMark::Put(const Sequences& sequences) {
-  const std::string bytes = Encode(sequences);
-  FilePtr file;
-  if (const int error = fs_.Open(path_ + ".new", true, &file)) return error;
-  if (const int error = file->Truncate(0)) return error;
-  if (const int error = file->WriteAt(0, bytes.data(), bytes.size())) return error;
-  if (file->SyncData() != 0) return EIO;  // ENOSPC too: the pages may be lost already
-  if (const int error = fs_.Rename(path_ + ".new", path_)) return error;
-  return fs_.SyncDirectory(directory_);
 }
 
 }  // namespace chronik_log_wal

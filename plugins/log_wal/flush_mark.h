@@ -46,7 +46,6 @@ class FlushMark {
 
  private:
   int Write();
-  int Put(const Sequences& sequences);
 
   FileSystem& fs_;
   const std::string directory_;

@@ -127,6 +127,7 @@ void EncodeFrameHeader(const FrameHeader& header, uint8_t* out) {
   w.Put(header.order);
   w.Put(header.meta_crc);
   w.Put(header.record_count);
+  w.Put(static_cast<uint32_t>(header.is_deferred));
   w.out().resize(kFrameHeaderBytes - 4, '\0');
   w.Put(Crc32c(w.out().data(), w.out().size()));
   std::memcpy(out, w.out().data(), kFrameHeaderBytes);
@@ -143,10 +144,19 @@ std::optional<FrameHeader> DecodeFrameHeader(const uint8_t* in, uint64_t file_id
   h.order = r.Get<uint64_t>();
   h.meta_crc = r.Get<uint32_t>();
   h.record_count = r.Get<uint32_t>();
+  h.is_deferred = r.Get<uint32_t>() == 1;
   uint32_t crc = 0;
   std::memcpy(&crc, in + kFrameHeaderBytes - 4, sizeof crc);
   if (h.file_id != file_id || crc != Crc32c(in, kFrameHeaderBytes - 4)) return std::nullopt;
   return h;
+}
+
+bool IsDamagedFrameHeader(const uint8_t* in, uint64_t file_id) {
+  ByteReader r(in, kFrameHeaderBytes);
+  const bool has_magic = r.Get<uint32_t>() == kFrameMagic;
+  (void)r.Get<uint32_t>();
+  const auto found_id = r.Get<uint64_t>();
+  return (has_magic || found_id == file_id) && !DecodeFrameHeader(in, found_id);
 }
 
 void EntryMeta::BeginAt(uint64_t first, int64_t offset) {

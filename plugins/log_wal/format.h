@@ -55,9 +55,12 @@ struct FrameHeader {
   uint32_t body_bytes = 0;
   uint32_t meta_crc = 0;  // of the body without payloads, which have their own
   uint32_t record_count = 0;
+  bool is_deferred = false;  // all of its operations have CHR_LOG_DEFER_SYNC
 };
 void EncodeFrameHeader(const FrameHeader& header, uint8_t* out);
 std::optional<FrameHeader> DecodeFrameHeader(const uint8_t* in, uint64_t file_id);
+// Whether `in` fails its checksum, and yet has the magic of a frame or this file's id.
+bool IsDamagedFrameHeader(const uint8_t* in, uint64_t file_id);
 
 enum class RecordType : uint32_t {
   kAppend = 1,

@@ -141,12 +141,36 @@ Failure FoundJournal::FindOutIfSynced(bool* was_synced) {
       if (const int error = reader_->ReadAt(from, block.writable(), bytes)) return Io(file.path, error);
       for (uint64_t at = 0; at + kFrameHeaderBytes <= bytes; at += kFrameAlign) {
         const auto header = DecodeFrameHeader(block.data() + at, file.header.file_id);
-        if (header && header->durable_sequence < header->sequence) proven = std::max(proven, header->durable_sequence);
+        if (!header || header->durable_sequence >= header->sequence) continue;
+        proven = std::max(proven, header->durable_sequence);
+        if (!newest_ || header->sequence > newest_->header.sequence) newest_ = Frame{from + at, *header};
       }
     }
     proven_ = proven;
   }
   *was_synced = *proven_ > last_frame();
+  return {};
+}
+
+// A lane waits for the sync of each frame that is not deferred. So of the dropped frames, only the newest can be one.
+Failure FoundJournal::ReadDropped(Dropped* dropped) {
+  const bool has_frame = newest_ && newest_->header.sequence > last_frame();
+  const uint64_t behind = has_frame ? newest_->end() : end;
+  if (behind + kFrameHeaderBytes <= file.size) {
+    std::array<uint8_t, kFrameHeaderBytes> head{};
+    if (const int error = reader_->ReadAt(behind, head.data(), head.size())) return Io(file.path, error);
+    dropped->is_unreadable = IsDamagedFrameHeader(head.data(), file.header.file_id);
+  }
+  if (dropped->is_unreadable || !has_frame || newest_->header.is_deferred) return {};
+  const uint64_t position = newest_->position + kFrameHeaderBytes;
+  std::optional<Salvage> salvage;
+  if (newest_->header.body_bytes <= file.size - position) {
+    Buffer body = Buffer::Allocate(newest_->header.body_bytes);
+    if (const int error = reader_->ReadAt(position, body.writable(), body.size())) return Io(file.path, error);
+    salvage = SalvageFrameBody(newest_->header, body);
+  }
+  dropped->is_unreadable = !salvage;
+  if (salvage) dropped->records = std::move(salvage->records);
   return {};
 }
 

@@ -27,6 +27,11 @@ class FoundJournal {
     bool is_salvaged = false;  // its bytes fail a checksum as they are stored
     uint64_t end() const { return AlignUp(position + kFrameHeaderBytes + header.body_bytes); }
   };
+  // A commit behind the last frame that counts, which may have been synced and damaged afterwards.
+  struct Dropped {
+    bool is_unreadable = false;
+    std::vector<Record> records;  // empty if there is no such commit
+  };
   using Visitor = std::function<Failure(const Frame&, const std::vector<Record>&)>;
   // Gets the records of a frame that may not have been synced, and says whether what they refer to is torn.
   using PayloadCheck = std::function<Failure(const std::vector<Record>&, bool* is_torn)>;
@@ -35,6 +40,8 @@ class FoundJournal {
   Failure Open(FileSystem& fs, const std::string& directory, const std::string& name);
   // Visits the frames that count. Other files prove that those up to the sequence `durable` had reached the disk.
   Failure ReadFrames(uint64_t durable, const PayloadCheck& check, const Visitor& visit);
+  // After ReadFrames.
+  Failure ReadDropped(Dropped* dropped);
   // `bytes` gets the frame with its header and padding.
   Failure ReadAgain(const Frame& frame, Buffer* bytes, std::vector<Record>* records);
   bool HasBadBlock(const Frame& frame) const {
@@ -58,6 +65,7 @@ class FoundJournal {
   Failure FindOutIfSynced(bool* was_synced);
 
   std::optional<uint64_t> proven_;  // the file itself proves its frames durable up to this one; empty until needed
+  std::optional<Frame> newest_;     // of the frames that the same search has seen
   std::unique_ptr<SalvagedFile> reader_;
 };
 

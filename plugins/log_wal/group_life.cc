@@ -112,6 +112,11 @@ Failure Store::OpenGroup(uint64_t id, uint32_t host_lane, bool create, chr_log_g
   return {};
 }
 
+// A file that keeps the row only makes the replica ask again after the next start.
+void Store::ForgetDropped(uint64_t group) {
+  if (dropped_commits_.Forget(group)) PostBlocking([this] { (void)dropped_commits_.Save(); });
+}
+
 chr_status Store::CommitAndWait(Lane& lane, const GroupPtr& group, Record record, bool seals) {
   OwnOperations own;
   Lane::Operation operation = OperationOf(group, std::move(record));

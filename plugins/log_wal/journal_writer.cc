@@ -107,6 +107,7 @@ JournalWriter::Outcome JournalWriter::WriteFrame(FrameBuilder& frame, uint64_t r
   header.sequence = frame_sequence_;
   header.durable_sequence = durable_sequence_;
   header.order = store_.NextOrder();
+  header.is_deferred = cached;
   std::vector<iovec> parts = frame.Finish(header);
   file_.used_since = std::min(file_.used_since, store_.pool().epoch());
   if (const int failed = cached ? file_.file->WriteCached(position_, parts) : file_.file->WriteAt(position_, parts)) {

@@ -257,6 +257,21 @@ chr_status DiskBytes(void* self, chr_log_group* handle, uint64_t* out) noexcept 
   return CHR_OK;
 }
 
+chr_status Dropped(void* self, chr_log_group* handle, uint64_t* term, uint64_t* index) noexcept {
+  const auto last = Of(self).dropped_commits().Find(handle->group->id);
+  if (!last) return CHR_E_NOT_FOUND;
+  *term = last->term;
+  *index = last->index;
+  return CHR_OK;
+}
+
+void ForgetDropped(void* self, chr_log_group* handle) noexcept {
+  (void)Guard(nullptr, [&] {
+    Of(self).ForgetDropped(handle->group->id);
+    return CHR_OK;
+  });
+}
+
 const chr_log_store kTable{sizeof(chr_log_store),
                            0,
                            &Caps,
@@ -275,7 +290,9 @@ const chr_log_store kTable{sizeof(chr_log_store),
                            &SetClusterVersion,
                            &Locate,
                            &SetPolicy,
-                           &DiskBytes};
+                           &DiskBytes,
+                           &Dropped,
+                           &ForgetDropped};
 const chr_iface kInterfaces[] = {{CHR_LOG_STORE_1, &kTable}};
 const chr_plugin kPlugin{sizeof(chr_plugin),
                          CHR_ABI_EPOCH,

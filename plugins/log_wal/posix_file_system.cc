@@ -13,7 +13,9 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
+#include <fstream>
 #include <map>
 #include <span>
 
@@ -283,6 +285,12 @@ class PosixFileSystem final : public FileSystem {
     if (lock_fd_ < 0 || ::stat(path.c_str(), &locked_) != 0) return errno;
     locked_path_ = path;
     return ::flock(lock_fd_, LOCK_EX | LOCK_NB) == 0 ? 0 : errno;
+  }
+  uint64_t BootId() override {
+    std::string uuid;
+    std::ifstream("/proc/sys/kernel/random/boot_id") >> uuid;
+    std::erase(uuid, '-');
+    return std::strtoull(uuid.substr(0, 16).c_str(), nullptr, 16);
   }
 
  private:

@@ -15,34 +15,45 @@ constexpr size_t kCheckedBytes = 16;
 
 }  // namespace
 
-Receipts::Sequences Receipts::Read() const {
+Receipts::Found Receipts::Read() const {
   FilePtr file;
   uint64_t size = 0;
   if (fs_.Open(path_, false, &file) != 0 || file->Size(&size) != 0) return {};
-  std::vector<uint8_t> bytes(std::min<uint64_t>(size, kLanesMax * kSlotBytes));
+  std::vector<uint8_t> bytes(std::min<uint64_t>(size, (1 + kLanesMax) * kSlotBytes));
   if (file->ReadAt(0, bytes.data(), bytes.size()) != 0) return {};
-  Sequences sequences;
+  Found found;
   for (size_t at = 0; at + kSlotBytes <= bytes.size(); at += kSlotBytes) {
     ByteReader slot(&bytes[at], kSlotBytes);
-    const auto file_id = slot.Get<uint64_t>();
-    const auto sequence = slot.Get<uint64_t>();
-    if (slot.Get<uint32_t>() == Crc32c(&bytes[at], kCheckedBytes)) sequences[file_id] = sequence;
+    const auto key = slot.Get<uint64_t>();
+    const auto value = slot.Get<uint64_t>();
+    if (key == 0) continue;
+    if (slot.Get<uint32_t>() != Crc32c(&bytes[at], kCheckedBytes)) {
+      found.complete_run = 0;
+    } else if (at > 0) {
+      found.sequences[key] = value;
+    } else if (key == fs_.BootId()) {
+      found.complete_run = value;
+    }
   }
-  return sequences;
+  return found;
 }
 
-void Receipts::Open() {
+void Receipts::Open(uint64_t run) {
   if (fs_.Open(path_, true, &file_) != 0) file_.reset();
+  WriteSlot(0, fs_.BootId(), run);
 }
 
-void Receipts::Write(uint32_t lane, uint64_t file_id, uint64_t sequence) {
+void Receipts::Write(uint32_t lane, uint64_t file_id, uint64_t sequence) { WriteSlot(1 + lane, file_id, sequence); }
+
+// A file that lacks a receipt must not pass for complete.
+void Receipts::WriteSlot(size_t slot, uint64_t key, uint64_t value) {
   if (!file_) return;
-  ByteWriter slot;
-  slot.Put(file_id);
-  slot.Put(sequence);
-  slot.Put(Crc32c(slot.out().data(), kCheckedBytes));
-  slot.out().resize(kSlotBytes, '\0');
-  (void)file_->WriteAt(lane * kSlotBytes, slot.out().data(), kSlotBytes);
+  ByteWriter bytes;
+  bytes.Put(key);
+  bytes.Put(value);
+  bytes.Put(Crc32c(bytes.out().data(), kCheckedBytes));
+  bytes.out().resize(kSlotBytes, '\0');
+  if (file_->WriteAt(slot * kSlotBytes, bytes.out().data(), kSlotBytes) != 0) (void)fs_.Remove(path_);
 }
 
 }  // namespace chronik_log_wal

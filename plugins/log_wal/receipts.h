@@ -16,17 +16,22 @@ namespace chronik_log_wal {
 
 class Receipts {
  public:
-  using Sequences = std::map<uint64_t, uint64_t>;  // of the last synced frame, by the id of its journal file
+  struct Found {
+    std::map<uint64_t, uint64_t> sequences;  // of the last synced frame, by the id of its journal file
+    uint64_t complete_run = 0;               // no receipt of this run is lost, as the machine has kept running; 0: none
+  };
 
   Receipts(FileSystem& fs, const std::string& directory) : fs_(fs), path_(directory + "/receipts") {}
 
-  Sequences Read() const;
+  Found Read() const;
   // Before the lanes get operations.
-  void Open();
+  void Open(uint64_t run);
   // On the lane's thread, before the operations of those frames complete.
   void Write(uint32_t lane, uint64_t file_id, uint64_t sequence);
 
  private:
+  void WriteSlot(size_t slot, uint64_t key, uint64_t value);
+
   FileSystem& fs_;
   const std::string path_;
   FilePtr file_;  // null if it could not be created, as on a full disk

@@ -23,6 +23,7 @@ Failure Recovery::Run() {
   if (Failure f = ReplayAroundMissingEntries(); !f.ok()) return f;
   if (Failure f = CheckGroups(); !f.ok()) return f;
   for (const std::string& warning : warnings_) store_.host().Log(CHR_LOG_WARN, warning);
+  if (Failure f = NoteDroppedCommits(); !f.ok()) return f;
   if (Failure f = early_references_.MakeDurable(); !f.ok()) return f;
   for (FoundJournal& found : files_) {
     if (Failure f = MakeDurable(found); !f.ok()) return f;
@@ -81,7 +82,7 @@ Failure Recovery::ReadFile(const std::string& name, const std::vector<std::strin
   ++next.sequence;
   const auto mark = marked_.find({next.run, next.lane});
   uint64_t durable = mark == marked_.end() ? 0 : mark->second;
-  durable = std::max(durable, receipts_[next.file_id]);
+  durable = std::max(durable, receipts_.sequences[next.file_id]);
   if (std::ranges::binary_search(names, JournalFileName(next))) durable = UINT64_MAX;  // that one began after a sync
   const auto count = [&](const Frame& frame, const std::vector<Record>& records) -> Failure {
     for (const Record& record : records) {
@@ -146,7 +147,7 @@ Failure Recovery::CheckMark() {
                      ": a frame is damaged that had reached the disk");
     }
     if (Failure f = CheckLength(found, mark != marked_.end() && mark->second == found.last_frame()); !f.ok()) return f;
-    if (receipts_[found.file.header.file_id] > found.last_frame())
+    if (receipts_.sequences[found.file.header.file_id] > found.last_frame())
       return Corrupt(found.Place(found.end) + ": the last commit is missing, though it has a receipt");
   }
   return CheckNewestJournals();
@@ -183,6 +184,38 @@ Failure Recovery::CheckLength(const FoundJournal& found, bool last_frame_is_mark
                         " without free space behind its last frame. A power failure can cause that, "
                         "and loses nothing that was acknowledged; but if the file was cut short, records are missing");
   return {};
+}
+
+// The note is durable before the start overwrites or removes a dropped frame. Journals of earlier runs have theirs.
+Failure Recovery::NoteDroppedCommits() {
+  DroppedCommits& commits = store_.dropped_commits();
+  std::vector<uint64_t> groups;
+  for (const auto& [id, group] : store_.groups_) groups.push_back(id);
+  commits.Load(groups);
+  const uint64_t run = files_.empty() ? 0 : files_.back().file.header.run;
+  std::map<uint32_t, FoundJournal*> last_files;  // by lane
+  for (FoundJournal& found : files_) {
+    if (found.file.header.run == run && run != receipts_.complete_run) last_files[found.file.header.lane] = &found;
+  }
+  for (const auto& [lane, found] : last_files) {
+    FoundJournal::Dropped dropped;
+    if (Failure f = found->ReadDropped(&dropped); !f.ok()) return f;
+    if (store_.options().sync_always) NoteDropped(lane, dropped);
+  }
+  const int error = commits.Save();
+  return error == 0 || IsFull(error) ? Failure{} : Io("writing " + commits.path(), error);
+}
+
+void Recovery::NoteDropped(uint32_t lane, const FoundJournal::Dropped& dropped) {
+  DroppedCommits& commits = store_.dropped_commits();
+  for (const auto& [id, group] : store_.groups_) {
+    if (dropped.is_unreadable && group->state.lane == lane) commits.Add(id, DroppedCommits::kUnknown);
+  }
+  for (const Record& record : dropped.records) {
+    const GroupPtr group = store_.Find(record.group);
+    if (const auto last = group ? DroppedCommits::LossOf(record, group->state.hard_state) : std::nullopt)
+      commits.Add(record.group, *last);
+  }
 }
 
 // What was read may be in the page cache only, and nobody may be told that it is durable before it is. A sync alone

@@ -64,6 +64,8 @@ class Recovery {
   void CheckTerms(Group& group);
   Failure CheckGroups();
   Failure FindDeadFiles(const GroupPtr& group);
+  Failure NoteDroppedCommits();
+  void NoteDropped(uint32_t lane, const FoundJournal::Dropped& dropped);
   Failure MakeDurable(FoundJournal& found);
   GroupPtr AddGroup(const Record& record);
 
@@ -72,7 +74,7 @@ class Recovery {
   EarlyReferences early_references_{store_};
   std::vector<std::string> free_files_;
   FlushMark::Sequences marked_;
-  Receipts::Sequences receipts_;
+  Receipts::Found receipts_;
   std::vector<std::string> warnings_;          // logged once the start is sure to go on
   std::set<uint64_t> incomplete_;              // groups whose files lack entries
   std::set<std::string> doomed_;               // directories of groups that were destroyed

@@ -134,7 +134,7 @@ Failure Store::Start(const chr_log_sink* sink) {
   for (const uint32_t lane : used) {
     if (Failure why; lanes_.Get(lane, &why) == nullptr) return why;
   }
-  receipts_.Open();
+  receipts_.Open(run_);
   // From now on damage to the last frames that were found is no torn write. With a full disk the flusher does it later.
   if (const int error = mark_.CoverAll(); error != 0 && !IsFull(error))
     return {CHR_E_IO, "writing " + mark_.path() + ": " + std::strerror(error), error};

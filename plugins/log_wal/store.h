@@ -19,6 +19,7 @@
 
 #include "plugins/log_wal/ballast.h"
 #include "plugins/log_wal/blocking_tasks.h"
+#include "plugins/log_wal/dropped_commits.h"
 #include "plugins/log_wal/eraser.h"
 #include "plugins/log_wal/file_system.h"
 #include "plugins/log_wal/flush_mark.h"
@@ -136,6 +137,8 @@ class Store {
   void ExpireReadsLater();
   FlushMark& mark() { return mark_; }
   Receipts& receipts() { return receipts_; }
+  DroppedCommits& dropped_commits() { return dropped_commits_; }
+  void ForgetDropped(uint64_t group);
   SyncThreads& sync_threads() { return sync_threads_; }
   // Work that may block, on a thread of the host; Stop waits for it. False: it was not taken.
   bool PostBlocking(std::function<void()> work);
@@ -257,6 +260,7 @@ class Store {
   Eraser eraser_{*this};
   FlushMark mark_{*fs_, journal_directory()};
   Receipts receipts_{*fs_, options_.directory};
+  DroppedCommits dropped_commits_{*fs_, options_.directory};
   SyncThreads sync_threads_{options_.sync_threads};
 
   Mutex flush_mutex_;

@@ -85,8 +85,8 @@ class StoreTest : public testing::Test {
     return out;
   }
 
-  // As if the killed store had not completed the last commit of lane 0.
-  void RemoveReceipt() { disk_->FlipBit("/data/receipts", 0); }
+  // As if a power cut had taken the receipts.
+  void RemoveReceipt() { disk_->Put("/data/receipts", ""); }
 
   // Where its last own one begins: those of a recycled file's earlier use may lie behind it.
   uint64_t LastFrame(const std::string& path) {

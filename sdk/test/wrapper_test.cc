@@ -98,6 +98,18 @@ struct SpaceAwareStore : PlainStore {
   chr_status DiskBytes(Group&, uint64_t&) { return CHR_OK; }
 };
 
+struct DroppingStore : PlainStore {
+  using PlainStore::PlainStore;
+  static chr_status Dropped(Group& /*group*/, uint64_t& /*term*/, uint64_t& /*index*/) { return CHR_E_NOT_FOUND; }
+  static void ForgetDropped(Group& /*group*/) {}
+};
+
+TEST(Wrapper, OffersDroppedOnlyForAStoreThatHasIt) {
+  EXPECT_EQ(LogStoreInterface<PlainStore>::DroppedSlot(), nullptr);
+  EXPECT_NE(LogStoreInterface<DroppingStore>::DroppedSlot(), nullptr);
+  EXPECT_NE(LogStoreInterface<DroppingStore>::ForgetDroppedSlot(), nullptr);
+}
+
 TEST(Wrapper, OffersPolicyAndDiskBytesOnlyForAStoreThatHasThem) {
   EXPECT_EQ(LogStoreInterface<PlainStore>::SetPolicySlot(), nullptr);
   EXPECT_EQ(LogStoreInterface<PlainStore>::DiskBytesSlot(), nullptr);

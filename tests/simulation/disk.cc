@@ -120,6 +120,7 @@ class SimMount final : public FileSystem {
   int Lock(const std::string& path) override {
     return Do("disk.lock", path, [&] { return inner_->Lock(path); });
   }
+  uint64_t BootId() override { return inner_->BootId(); }
 
  private:
   template <class Operation>

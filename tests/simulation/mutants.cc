@@ -123,6 +123,7 @@ constexpr Mutant kMutants[] = {
     {"tombstones_forget_readers", "a consumer keeps a deleted key", "swarm:long-absence", 20, 1},
     {"deposed_leader_acknowledges", "a pause loses records with acks=1", "swarm:short-stall", 20, 4},
     {"flipped_last_commit_is_dropped", "it is voted away", "swarm:damaged-commit", 40, 1},
+    {"dropped_commit_is_ignored", "a power cut takes the receipt", "swarm:damaged-commit", 60, 1},
     {"commit_without_a_receipt", "damage passes for a torn write", "swarm:damaged-commit", 20, 1},
     {"unsynced_mark_is_ignored", "KIP-966", "swarm:power-cuts", 40, 1},
     {"unsynced_mark_cleared_early", "a second restart ends the doubt", "swarm:power-cuts", 60, 1},

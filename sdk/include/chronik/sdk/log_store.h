@@ -88,6 +88,15 @@ concept MeasuringLogStore = requires(S& store, typename S::Group& group, uint64_
 };
 #endif
 
+#if CHR_TARGET_MINOR >= 4
+// A store that reports the writes which its start has dropped (LS-46).
+template <class S>
+concept DroppingLogStore = requires(S& store, typename S::Group& group, uint64_t& term, uint64_t& index) {
+  { store.Dropped(group, term, index) } -> std::same_as<chr_status>;
+  store.ForgetDropped(group);
+};
+#endif
+
 template <class S>
 class LogStoreInterface {
  public:
@@ -218,6 +227,28 @@ class LogStoreInterface {
   }
 #endif
 
+#if CHR_TARGET_MINOR >= 4
+  static chr_status Dropped(void* self, chr_log_group* group, uint64_t* term, uint64_t* index) noexcept {
+    return Guard(nullptr, [&] { return Store(self).Dropped(Group(group), *term, *index); });
+  }
+  static constexpr auto DroppedSlot() {
+    if constexpr (DroppingLogStore<S>)
+      return &Dropped;
+    else
+      return nullptr;
+  }
+
+  static void ForgetDropped(void* self, chr_log_group* group) noexcept {
+    static_cast<void>(Guard(nullptr, [&] { Store(self).ForgetDropped(Group(group)); }));
+  }
+  static constexpr auto ForgetDroppedSlot() {
+    if constexpr (DroppingLogStore<S>)
+      return &ForgetDropped;
+    else
+      return nullptr;
+  }
+#endif
+
   static constexpr chr_log_store kTable{.struct_size = sizeof(chr_log_store),
                                         .reserved = 0,
                                         .caps = &Caps,
@@ -239,7 +270,11 @@ class LogStoreInterface {
 #endif
 #if CHR_TARGET_MINOR >= 3
                                         .set_policy = SetPolicySlot(),
-                                        .disk_bytes = DiskBytesSlot()
+                                        .disk_bytes = DiskBytesSlot(),
+#endif
+#if CHR_TARGET_MINOR >= 4
+                                        .dropped = DroppedSlot(),
+                                        .forget_dropped = ForgetDroppedSlot()
 #endif
   };
 
