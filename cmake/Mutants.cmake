@@ -21,6 +21,7 @@ set(CHRONIK_MUTATED_SOURCES
   features/queues/dead_letter_writer.cc features/queues/queue.cc
   kernel/raft/configuration.cc kernel/raft/election.cc kernel/raft/floor.cc kernel/raft/follower.cc kernel/raft/membership.cc
   kernel/raft/deferred_sync.cc kernel/raft/quiescence.cc kernel/raft/raft.cc kernel/raft/read_barrier.cc kernel/raft/replication.cc
+  kernel/replica/deferred_sync.cc
   kernel/replica/apply.cc kernel/replica/full_followers.cc kernel/replica/in_sync.cc kernel/replica/replica.cc
   kernel/replica/repair.cc kernel/replica/snapshots.cc
   features/queues/pure/delivery.cc

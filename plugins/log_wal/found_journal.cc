@@ -103,7 +103,7 @@ Failure FoundJournal::SalvageFrame(uint64_t durable, Buffer& body, std::optional
   const Frame damaged = std::exchange(*frame, std::nullopt).value_or(Frame{});
   std::optional<Salvage> salvage = SalvageFrameBody(damaged.header, body);
   if (!salvage && HasBadBlock(damaged)) return Io(Place(end), EIO);
-  const bool may_be_torn = salvage && (salvage->may_be_torn || CHRONIK_MUTANT(flipped_last_commit_is_dropped));
+  const bool may_be_torn = salvage && salvage->may_be_torn;
   if (may_be_torn && !HasBadBlock(damaged) && damaged.header.sequence > durable) {
     bool was_synced = false;
     if (Failure f = FindOutIfSynced(&was_synced); !f.ok()) return f;

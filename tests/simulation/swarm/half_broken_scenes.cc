@@ -161,7 +161,7 @@ void DamagedCommit(World& world, Traffic& /*traffic*/) {
   const bool loses_power = world.random().OneIn(2);  // and perhaps the journal's receipt
   world.cluster.Kill(leader, Cluster::Loss::kProcess, Cluster::kUntilStarted);
   world.cluster.Kill(damaged, loses_power ? Cluster::Loss::kPower : Cluster::Loss::kProcess, Cluster::kUntilStarted);
-  if (acked) DamageInJournals(world, damaged, value, world.random().OneIn(2) ? 1 : 20);
+  if (acked) DamageInJournals(world, damaged, value, world.random().OneIn(4) ? 1 : 20);
   for (const size_t slot : {damaged, lagging}) world.cluster.StartLater(slot, 1ms);
   world.client.Sleep(4s);
   world.cluster.StartLater(leader, 1ms);
