@@ -44,6 +44,37 @@ std::optional<Entry> TakeFirstBatch(Entry& joined) {
   return first;
 }
 
+// A batch below this size costs less to copy than to share with the thread that sends it.
+constexpr uint32_t kSmallBatchBytes = 512;
+
+bool IsSmallBatch(const Entry& entry) {
+  return entry.meta.kind == EntryKind::kData && entry.body.size() >= kJoinBytesMin &&
+         entry.body.size() < kSmallBatchBytes;
+}
+
+// Copies the small batches from `first` on into one entry, as far as `last` and `limit` allow. Empty unless there are
+// several.
+std::optional<Entry> JoinSmallBatches(const log::CachedTail& tail, const Entry& first, LogIndex last, DataLimit limit) {
+  raft::EntryMeta joined = first.meta;
+  joined.offset_count = joined.bytes = 0;
+  for (const Entry* next = &first; next != nullptr && IsSmallBatch(*next); next = tail.At(next->meta.index + 1)) {
+    if (next->meta.index > last || joined.bytes + next->body.size() > limit.max_bytes ||
+        next->meta.next_offset() > limit.before)
+      break;
+    joined.index = next->meta.index;
+    joined.offset_count += next->meta.offset_count;
+    joined.bytes += static_cast<uint32_t>(next->body.size());
+  }
+  if (joined.index == first.meta.index) return std::nullopt;
+  uint8_t* out = nullptr;
+  Bytes body = Bytes::Allocate(joined.bytes, &out);
+  for (LogIndex index = first.meta.index; index <= joined.index; ++index) {
+    const Bytes& batch = tail.At(index)->body;
+    out = std::copy_n(batch.data(), batch.size(), out);
+  }
+  return Entry{.meta = joined, .body = std::move(body)};
+}
+
 }  // namespace
 
 // A joined entry is taken apart only if a limit lies within it.
@@ -112,7 +143,13 @@ std::optional<DataRead> Replica::ReadCached(Offset from, DataLimit limit) const 
   const Entry* entry = tail_.Find(from);
   if (entry == nullptr) return std::nullopt;
   const LogIndex readable = Readable();
-  while (entry != nullptr && entry->meta.index <= readable && data.Add(*entry)) entry = tail_.At(entry->meta.index + 1);
+  while (entry != nullptr && entry->meta.index <= readable) {
+    const std::optional<Entry> joined = JoinSmallBatches(tail_, *entry, readable, limit);
+    const Entry& next = joined ? *joined : *entry;
+    if (!data.Add(next)) break;
+    limit.max_bytes -= std::min<uint64_t>(limit.max_bytes, next.body.size());
+    entry = tail_.At(next.meta.index + 1);
+  }
   return data.Take();
 }
 

@@ -338,6 +338,20 @@ TEST_F(JoinedReadTest, ManyBatchesAreOnePart) {
   EXPECT_EQ(records::SplitBatches(read.batches)->size(), 3U);
 }
 
+TEST_F(JoinedReadTest, SmallBatchesInMemoryAreJoinedToo) {
+  for (const size_t bytes : {1, 2, 3, 2000, 4, 5}) ASSERT_TRUE(Produce(std::string(bytes, 'v')).ok());
+  const DataRead all = replica_->ReadCached(Offset(0), {1 << 20}).value_or(DataRead{});
+  EXPECT_EQ(all.batches.parts().size(), 3U);
+  for (uint64_t max_bytes = 1; max_bytes < all.bytes() + 30; max_bytes += 23) {
+    for (const int64_t stable : {0, 2, 5, 6}) {
+      const DataLimit limit{.max_bytes = max_bytes, .before = Offset(stable)};
+      const DataRead cached = replica_->ReadCached(Offset(0), limit).value_or(DataRead{});
+      EXPECT_EQ(cached.batches, Read(limit).batches) << max_bytes << " bytes before offset " << stable;
+      EXPECT_EQ(cached.next, Read(limit).next);
+    }
+  }
+}
+
 TEST_F(JoinedReadTest, TheLastStableOffsetMayLieWithinAJoinedEntry) {
   for (const char* value : {"a", "b", "c"}) ASSERT_TRUE(Produce(value).ok());
   const uint64_t batch_bytes = Read({1}).bytes();
