@@ -135,6 +135,7 @@ void FloorExchange::NotePossibleLoss(GroupId group, const raft::LogReports& repo
   const metadata::TopicPtr topic = context_.state().image->FindTopic(place->topic);
   const size_t voters = topic->partitions[static_cast<size_t>(place->partition.value)].Voters().size();
   if (!raft::MayHaveLostCommitted(reports, doubt.mapped(), voters)) return;
+  if (context_.executor.Now() >= lossy_until_) lossy_.clear();
   lossy_until_ = context_.executor.Now() + kLossShownFor;
   if (!lossy_.insert(group).second) return;
   CHRONIK_LOG(kWarn) << "partition " << PartitionName(group) << " has durability=replicated. If its replicas have "
