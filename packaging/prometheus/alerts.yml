@@ -1,4 +1,5 @@
 # Alerts for chronik. Each has a section in docs/troubleshooting.md. A Prometheus job is taken to be one cluster.
+# The Helm chart has a copy of packaging/prometheus/alerts.yml in its folder `files`; keep the two equal.
 groups:
   - name: chronik
     rules:
