@@ -122,7 +122,7 @@ resources:
   requests: {cpu: "1", memory: 2Gi}
   limits: {memory: 2Gi}
 
-# On OpenShift, which assigns the ids itself, set this to null.
+# On OpenShift, which assigns the ids itself, set this to null. With an fsGroup, fsGroupChangePolicy defaults to OnRootMismatch.
 podSecurityContext:
   runAsUser: 10001
   runAsGroup: 10001

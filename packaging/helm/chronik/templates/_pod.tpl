@@ -14,7 +14,12 @@ spec:
   automountServiceAccountToken: false
   enableServiceLinks: false
   terminationGracePeriodSeconds: {{ add $maxWait 90 }}
-  securityContext: {{- toYaml (.Values.podSecurityContext | default dict) | nindent 4 }}
+  {{- $security := .Values.podSecurityContext | default dict }}
+  {{- if hasKey $security "fsGroup" }}
+    {{- /* By default, the kubelet visits every file of the volumes before each start. */}}
+    {{- $security = merge (dict) $security (dict "fsGroupChangePolicy" "OnRootMismatch") }}
+  {{- end }}
+  securityContext: {{- toYaml $security | nindent 4 }}
   imagePullSecrets: {{- toYaml .Values.imagePullSecrets | nindent 4 }}
   nodeSelector: {{- toYaml .Values.nodeSelector | nindent 4 }}
   tolerations: {{- toYaml .Values.tolerations | nindent 4 }}

@@ -28,7 +28,10 @@ spec:
   template: {{- toYaml $pod | nindent 4 }}
   volumeClaimTemplates:
     {{- range include "chronik.claims" . | fromJsonArray }}
-    - metadata: {name: {{ .name }}}
+    {{- /* The API server adds the version and the kind, so without them Argo CD sees a difference. */}}
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: {{ .name }}}
       spec:
         accessModes: [ReadWriteOnce]
         {{- with .storageClass }}
