@@ -43,6 +43,8 @@ spec:
   externalTrafficPolicy: {{ . }}
   {{- end }}
   {{- include "chronik.ipFamilies" $ | nindent 2 }}
+  # A deleted pod is not ready, but leads partitions while its hook waits, and clients have no other way to them.
+  publishNotReadyAddresses: true
   selector:
     statefulset.kubernetes.io/pod-name: {{ include "chronik.name" $ }}-{{ $ordinal }}
   ports:
