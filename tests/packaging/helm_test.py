@@ -11,12 +11,11 @@ import json
 import os
 import pathlib
 import socket
-import subprocess
 import tempfile
 import unittest
 
 import yaml
-from kubernetes_parts import GATEWAY, GATEWAY6, ApiServer, ClusterDns, LoadBalancer, Pod, run
+from kubernetes_parts import GATEWAY, GATEWAY6, ApiServer, ClusterDns, Deletion, LoadBalancer, Pod, run
 
 import dns_server
 from chronik_process import BUILD, wait_until
@@ -93,6 +92,17 @@ class Chart(unittest.TestCase):
             self.assertEqual(objects["StatefulSet"], render()["StatefulSet"], values)
             self.assertNotIn("chronik/warning", objects["ConfigMap"][0]["metadata"]["annotations"], values)
 
+    def test_a_copy_of_the_folder_is_complete(self):
+        self.assertEqual([path for path in CHART.rglob("*") if path.is_symlink()], [])
+        self.assertEqual((CHART / "files/alerts.yml").read_text(), (SOURCE / "packaging/prometheus/alerts.yml").read_text(),
+                         "copy packaging/prometheus/alerts.yml into the chart")
+
+    def test_a_start_does_not_visit_every_file(self):
+        for values, expected in (("replicas=3", "OnRootMismatch"), ("podSecurityContext.fsGroupChangePolicy=Always", "Always"),
+                                 ("podSecurityContext=null", None)):
+            pod = render("--set", values)["StatefulSet"][0]["spec"]["template"]["spec"]
+            self.assertEqual(pod["securityContext"].get("fsGroupChangePolicy"), expected)
+
     def test_lint(self):
         helm("lint", "--strict", CHART)
 
@@ -120,7 +130,8 @@ class Chart(unittest.TestCase):
         network = "fd00::" if service["spec"].get("ipFamilies") == ["IPv6"] else "10.244.0."
         pods = [Pod(objects, n, f"{network}{first_address + n}", volumes, api_server) for n in range(spec["replicas"])]
         with contextlib.ExitStack() as stack:
-            for part in (ClusterDns(service, pods), *pods):
+            self.dns = ClusterDns(objects["Service"], pods)
+            for part in (self.dns, *pods):
                 stack.enter_context(part)
             for pod in pods:
                 wait_until(lambda pod=pod: pod.passes("livenessProbe") and pod.passes("readinessProbe"), 60, "the pod is ready")
@@ -266,37 +277,76 @@ class Chart(unittest.TestCase):
             self.assertTrue(run("grep", "-rl", "on the new volume", pod.volumes["store-nvme-1"]))
             self.assertEqual(pod.execute("chronikctl", "consume", "t"), "kept\n")
 
+    def await_reason(self, pod, kind):
+        wait_until(lambda: kind in pod.execute("sh", "-c", "chronikctl --format json cluster health || true"), 60, kind)
+
+    def assert_gives_up(self, pod):
+        *hook, _ = pod.container["lifecycle"]["preStop"]["exec"]["command"]
+        self.assertRaisesRegex(AssertionError, "although it is not safe", pod.execute, *hook, "0")
+
+    def assert_waits(self, deletion, rounds):
+        wanted = deletion.refusals() + rounds
+        wait_until(lambda: deletion.hook_has_ended() or deletion.refusals() >= wanted, 120, "the hook asks again")
+        self.assertFalse(deletion.hook_has_ended(), deletion.log.read_text())
+
     def test_a_deleted_pod_waits_only_for_a_node_that_can_return(self) -> None:
-        def gives_up(*prefix: str) -> None:
-            self.assertRaisesRegex(AssertionError, "although it is not safe", pod.execute, *prefix, *hook, "0")
-
-        def await_reason(kind: str) -> None:
-            wait_until(lambda: kind in pod.execute("sh", "-c", "chronikctl --format json cluster health || true"), 60, kind)
-
         with self.pods(self.volumes, 160, *OPEN) as (first, pod, last):
-            *hook, _ = pod.container["lifecycle"]["preStop"]["exec"]["command"]
             last.process.terminate()
             last.process.wait()
-            await_reason("dead_broker")
-            gives_up("env", "POD_DOMAIN=uninstalled.cluster.local")
-            (pod.volumes["config"] / "replicas").write_text("0")
-            gives_up()
-            (pod.volumes["config"] / "replicas").write_text("3")
-            # Each round of the hook sleeps for a second, so 14 rounds outlast its limit of 10 s.
-            with subprocess.Popen(pod.inside(pod.container, [*hook[:-1], "-x", hook[-1], "10"]), text=True,
-                                  env=pod.environment(pod.container), stdout=subprocess.DEVNULL,
-                                  stderr=subprocess.PIPE) as waiter:
-                for _ in range(14):
-                    self.assertIn("+ sleep 1\n", waiter.stderr)
+            self.await_reason(pod, "dead_broker")
+            for situation, change in (
+                    ("the missing pod waits for a machine", lambda: self.dns.publish([first, pod], ready=[first])),
+                    ("the DNS is down", self.dns.kill),
+                    ("all were deleted, and one is starting", lambda: self.dns.publish([first, pod, last], ready=[]))):
+                change()
+                with self.subTest(situation), Deletion(pod, give_up_after=0) as deletion:
+                    self.assert_waits(deletion, 2)
+            self.dns.publish([first, pod, last], ready=[first])
+            with Deletion(pod, give_up_after=10) as deletion:
+                self.assert_waits(deletion, 14)  # each round sleeps for a second
                 last.start()
-                trace = waiter.communicate()[1]
-            self.assertEqual(waiter.returncode, 0, trace)
+                self.assertEqual(deletion.hook.wait(), 0, deletion.log.read_text())
+            pod.process.wait()
+
+    def test_a_deleted_pod_does_not_wait_in_vain(self) -> None:
+        with self.pods(self.volumes, 170, *OPEN) as (first, pod, last):
+            self.dns.publish([first, pod, last], ready=[first, last])
             pod.execute("chronikctl", "topic", "create", "single", "--partitions", 3, "--replication-factor", 1)
-            gives_up()
+            wait_until(lambda: pod.execute("sh", "-c", "chronikctl cluster health | head -n 1") == "healthy\n", 60, "healthy")
+            self.assert_gives_up(pod)
             for other in (first, last):
                 other.process.kill()
-            await_reason("no_metadata_leader")
-            gives_up()
+            self.await_reason(pod, "no_metadata_leader")
+            self.assert_gives_up(pod)
+
+    def test_all_pods_end_with_the_release(self) -> None:
+        for address, uninstalled in ((180, True), (190, False)):
+            with (self.subTest("uninstalled" if uninstalled else "scaled to 0"),
+                  self.pods(self.volumes / str(address), address, *OPEN) as (*others, last), contextlib.ExitStack() as stack):
+                for node in (1, 2):  # health then names these nodes too, which does not make them missing
+                    last.execute("chronikctl", "cluster", "maintenance", "begin", node)
+                last.process.terminate()
+                last.process.wait()
+                if uninstalled:
+                    self.dns.services = []
+                self.dns.publish(others, ready=[])
+                for pod in others:
+                    self.await_reason(pod, "dead_broker")
+                for deletion in [stack.enter_context(Deletion(pod, give_up_after=2)) for pod in others]:
+                    wait_until(lambda one=deletion: one.hook_has_ended() or one.refusals() > 10, 120, "the hook ends")
+                    self.assertTrue(deletion.hook_has_ended(), "the pod waits for a node that cannot return")
+                    deletion.pod.process.wait()
+
+    def test_of_pods_that_are_deleted_together_only_one_stops(self) -> None:
+        with self.pods(self.volumes, 200, *OPEN) as pods, contextlib.ExitStack() as stack:
+            for pod in pods:
+                pod.execute("sh", "-c", "until chronikctl cluster safe-to-stop; do sleep 1; done")
+            deletions = [stack.enter_context(Deletion(pod, give_up_after=90)) for pod in pods]
+            wait_until(lambda: any(deletion.hook_has_ended() for deletion in deletions), 120, "a hook ends")
+            stopped = next(deletion for deletion in deletions if deletion.hook_has_ended())
+            for deletion in deletions:
+                if deletion is not stopped:
+                    self.assert_waits(deletion, 2)
 
     def test_a_restore_happens_once(self):
         values = [*OPEN, *setting(

@@ -4,11 +4,15 @@
 import base64
 import contextlib
 import json
+import os
 import pathlib
 import shlex
+import signal
 import socket
 import ssl
 import subprocess
+import threading
+import time
 import urllib.request
 
 import dns_server
@@ -18,7 +22,7 @@ from peer_programs import Server, program
 GATEWAY, GATEWAY6 = "10.244.0.1", "fd00::1"
 # What every image has, by its path there.
 IMAGE = {str(path): path for path in [*pathlib.Path("/usr/lib").glob("*-linux-gnu"), *map(pathlib.Path, (
-    "/bin", "/lib", "/lib64", "/usr/bin", "/proc", "/dev", "/etc/resolv.conf", "/etc/nsswitch.conf"))] if path.exists()}
+    "/bin", "/lib", "/lib64", "/usr/bin", "/proc", "/dev", "/etc/nsswitch.conf"))] if path.exists()}
 IMAGE |= {"/usr/sbin": BUILD / "bin", "/vendor/store_of_a_vendor.so": BUILD / "lib/chronik/plugins/log_wal.so"}
 IMAGE |= {f"/usr/lib/chronik/plugins/{path.name}": path for path in BUILD.glob("lib/chronik/plugins/*.so")}
 
@@ -71,7 +75,7 @@ class ApiServer(Server):
 
 
 class Controllers(Server):
-    """Creates and replaces the pods of a StatefulSet. Nothing schedules or runs them."""
+    """Creates and replaces the pods of a StatefulSet, and lists them as endpoints. Nothing schedules or runs them."""
 
     def __init__(self, api_server: ApiServer) -> None:
         self.program, self.api_server = program("kube-controller-manager"), api_server
@@ -79,24 +83,38 @@ class Controllers(Server):
 
     def command(self) -> list[str]:
         return [self.program, f"--kubeconfig={self.api_server.kubeconfig}", "--secure-port=0", "--leader-elect=false",
-                "--controllers=statefulset,serviceaccount,garbagecollector"]
+                "--controllers=statefulset,serviceaccount,garbagecollector,endpointslice"]
 
     def ready(self) -> bool:
         return bool(json.loads(self.api_server.ask("/api/v1/serviceaccounts"))["items"])
 
 
 class ClusterDns(Server):
-    """The records of a headless service, as CoreDNS has them. No pod is ready when they are made."""
+    """The records of a release's services, as CoreDNS has them. At first every pod has an address, and none is ready."""
 
-    def __init__(self, service, pods):
+    def __init__(self, services, pods):
         super().__init__()
-        self.records = []
-        domain = f"{service['metadata']['name']}.queues.svc.cluster.local"
-        self.records.append(f"--host-record={domain.replace('-nodes.', '.')},{pods[-1].address}")  # the bootstrap service
-        for pod in pods if service["spec"].get("publishNotReadyAddresses") else []:
-            self.records.append(f"--host-record={pod.name}.{domain},{pod.address}")
-            self.records += [f"--srv-host={name},{pod.name}.{domain},{port['port']}" for port in service["spec"]["ports"]
-                             for name in (f"_{port['name']}._tcp.{domain}", domain)]
+        self.services = services
+        self.records = self.records_of(pods, ready=[])
+
+    def records_of(self, pods, ready):
+        records = [f"--host-record=kubernetes.default.svc.cluster.local,{GATEWAY}"]
+        for service in self.services:
+            spec, domain = service["spec"], f"{service['metadata']['name']}.queues.svc.cluster.local"
+            if spec.get("clusterIP") != "None":
+                records += [f"--host-record={domain},{pod.address}" for pod in pods[-1:]]
+                continue
+            for pod in pods if spec.get("publishNotReadyAddresses") else ready:
+                records += [f"--host-record={name},{pod.address}" for name in (f"{pod.name}.{domain}", domain)]
+                records += [f"--srv-host={name},{pod.name}.{domain},{port['port']}" for port in spec["ports"]
+                            for name in (f"_{port['name']}._tcp.{domain}", domain)]
+        return records
+
+    def publish(self, pods, ready):
+        """`pods` have an address. Kubernetes does not count a deleted pod as `ready`, whatever its probe says."""
+        self.kill()
+        self.records = self.records_of(pods, ready)
+        self.start()
 
     def command(self):
         return [dns_server.PROGRAM, "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--bind-interfaces",
@@ -132,6 +150,8 @@ class Pod:
         self.fields = {"metadata.name": self.name, "spec.nodeName": f"machine-{ordinal}"}
         self.host = f"[{address}]" if ":" in address else address
         self.root = volumes / self.name
+        self.root.mkdir(parents=True, exist_ok=True)
+        self.write_network_files(f"{self.name}.{stateful_set['spec']['serviceName']}.queues.svc.cluster.local")
         self.volumes = {}
         for volume in [*self.spec["volumes"], *(claim["metadata"] for claim in stateful_set["spec"]["volumeClaimTemplates"])]:
             path = self.volumes[volume["name"]] = pathlib.Path(volume.get("hostPath", {}).get("path", self.root / volume["name"]))
@@ -140,6 +160,13 @@ class Pod:
                 path.chmod(0o777)
             for name, text in self.files_of(volume).items():
                 (path / name).write_text(text)
+
+    def write_network_files(self, full_name):
+        """As under a kubelet, the pod's own name resolves without the DNS, and other names are first tried as relative ones."""
+        (self.root / "hosts").write_text(f"127.0.0.1 localhost\n::1 localhost\n{self.address} {full_name} {self.name}\n")
+        (self.root / "resolv.conf").write_text(
+            f"search queues.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n"
+            f"nameserver {GATEWAY6 if ':' in self.address else GATEWAY}\n")
 
     def secret(self, name):
         [data] = [secret["data"] for secret in self.objects["Secret"] if secret["metadata"]["name"] == name]
@@ -171,8 +198,9 @@ class Pod:
 
     def inside(self, container, command):
         root = self.root / f"root-{container['name']}"
-        mounts = IMAGE | {mount["mountPath"]: self.volumes[mount["name"]] / mount.get("subPath", "")
-                          for mount in container["volumeMounts"]}
+        mounts = IMAGE | {f"/etc/{name}": self.root / name for name in ("hosts", "resolv.conf")}
+        mounts |= {mount["mountPath"]: self.volumes[mount["name"]] / mount.get("subPath", "")
+                   for mount in container["volumeMounts"]}
         script = []
         for path, source in mounts.items():
             target = root / path[1:]
@@ -235,3 +263,41 @@ class Pod:
 
     def before_stop(self):
         self.execute(*self.container["lifecycle"]["preStop"]["exec"]["command"])
+
+
+class Deletion:
+    """Ends a pod as a kubelet does: runs its hook, and then signals its broker. The pod's files no longer change."""
+
+    SIGNAL_DELAY = 1  # a kubelet learns of the hook's end through the container runtime
+
+    def __init__(self, pod, give_up_after):
+        *hook, _ = pod.container["lifecycle"]["preStop"]["exec"]["command"]
+        self.pod, self.log = pod, pod.root / "hook.log"
+        with open(self.log, "wb") as log:
+            self.hook = subprocess.Popen(pod.inside(pod.container, [*hook, str(give_up_after)]), stdout=log, stderr=log,
+                                         env=pod.environment(pod.container), start_new_session=True)
+        self.cancelled = False
+        self.kubelet = threading.Thread(target=self.signal_after_hook)
+        self.kubelet.start()
+
+    def signal_after_hook(self):
+        self.hook.wait()
+        if not self.cancelled:
+            time.sleep(self.SIGNAL_DELAY)
+            self.pod.process.terminate()
+
+    def refusals(self):
+        return self.log.read_text().count("not safe to stop")
+
+    def hook_has_ended(self):
+        return self.hook.poll() is not None
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        if not self.hook_has_ended():
+            self.cancelled = True
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(self.hook.pid, signal.SIGKILL)
+        self.kubelet.join()

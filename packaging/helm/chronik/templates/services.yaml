@@ -19,6 +19,20 @@ spec:
     - {name: rpc, port: 19092}
     - {name: http, port: 9644}
 ---
+# Has an address while a pod is ready and not deleted. That tells the hook of a deleted pod that the cluster is meant to go on.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "chronik.name" . }}-ready
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "chronik.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  {{- include "chronik.ipFamilies" . | nindent 2 }}
+  selector: {{- include "chronik.selector" . | nindent 4 }}
+  ports:
+    - {name: rpc, port: 19092}
+---
 # The bootstrap address of clients, and the status page.
 apiVersion: v1
 kind: Service
