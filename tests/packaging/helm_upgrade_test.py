@@ -17,7 +17,7 @@ import tempfile
 import unittest
 from typing import Any
 
-from helm_test import CHART
+from helm_test import CHART, render
 from kubernetes_parts import GATEWAY, ApiServer, Controllers, run
 
 import dns_server
@@ -152,8 +152,64 @@ class Upgrade(unittest.TestCase):
                 self.assertEqual(before["chronik-1"], pods["chronik-1"])
                 self.upgrade("config=[log]")
                 self.roll(before)
+                self.assertEqual(self.mounted(0)["extra.toml"], "[log]")
+
+    def test_replaced_files_are_deleted_by_later_upgrades(self) -> None:
+        for release in RELEASES:
+            with self.subTest(release):
+                self.install(release=release)
+                for config in ("# first", "# second"):
+                    pods = self.uids()
+                    self.upgrade(f"config={config}")
+                    self.roll(pods)
                 self.upgrade()
-                self.assertEqual([item["data"]["extra.toml"] for item in self.objects("configmaps").values()], ["[log]"])
+                self.upgrade()
+                self.assertEqual([item["data"]["extra.toml"] for item in self.objects("configmaps").values()], ["# second"])
+
+    def test_a_rollback_spares_the_files_that_pods_mount(self) -> None:
+        for typo in (False, True):
+            with self.subTest(typo=typo):
+                pods = self.install()
+                self.upgrade("config=[log]")
+                self.roll(pods)
+                if typo:
+                    pods = self.uids()
+                    self.upgrade("config=misspelt")
+                    self.await_replacement(2, pods)
+                self.call("helm", "rollback", "chronik", 1)
+                self.assertEqual(self.mounted(0)["extra.toml"], "[log]")
+
+    def test_an_uninstall_leaves_only_secrets_and_volumes(self) -> None:
+        for upgrades in range(3):
+            with self.subTest(upgrades=upgrades):
+                self.install()
+                for number in range(upgrades):
+                    pods = self.uids()
+                    self.upgrade(f"config=# {number}")
+                    self.roll(pods)
+                self.call("helm", "uninstall", "chronik")
+                self.assertEqual([*self.uids("configmaps"), *self.uids("services"), *self.uids("statefulsets")], [])
+
+    def test_the_claims_are_stored_as_they_are_rendered(self) -> None:
+        self.install()
+        [rendered] = render()["StatefulSet"][0]["spec"]["volumeClaimTemplates"]
+        [stored] = self.ask("statefulsets/chronik")["spec"]["volumeClaimTemplates"]
+        self.assertEqual(set(stored) - {"status"}, set(rendered))
+
+    def test_a_deleted_pod_stays_reachable_but_does_not_count_as_ready(self) -> None:
+        def endpoint(service: str) -> Any:
+            selector = f"--selector=kubernetes.io/service-name={service}"
+            slices = json.loads(self.call("kubectl", "get", "endpointslices", "--output=json", selector))
+            return next((one["conditions"] for found in slices["items"] for one in found["endpoints"] or ()), {})
+
+        self.install("external.addresses={a:1,b:1,c:1},external.tlsSecret=s")
+        self.server.ask("/api/v1/nodes", {"metadata": {"name": "machine"}})
+        self.ask("pods/chronik-2/binding", {"metadata": {"name": "chronik-2"}, "target": {"name": "machine"}})
+        self.ask("pods/chronik-2/status", {"status": {"podIP": "10.244.0.9", "podIPs": [{"ip": "10.244.0.9"}]}}, "PATCH")
+        self.ask("pods/chronik-2", method="DELETE")
+        for service, ready in (("chronik-ext-2", True), ("chronik-nodes", True), ("chronik-ready", False)):
+            wait_until(lambda service=service: endpoint(service).get("terminating"), 60, f"{service} knows of the deletion")
+            self.assertEqual(endpoint(service)["ready"], ready, service)
 
     def test_no_second_pod_is_stopped(self) -> None:
         pods = self.install()

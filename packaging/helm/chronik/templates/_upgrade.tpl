@@ -50,6 +50,32 @@ that error. So they are listed only if the StatefulSet does not report all as re
 {{- toJson $pods }}
 {{- end -}}
 
+{{/*
+The earlier ConfigMaps that stay in the release, as JSON of {NAME: {data, mounted}}: those that a pod mounts, and those that are still
+marked as kept. The installed one names its predecessors, so Helm's account needs no right to list ConfigMaps.
+*/}}
+{{- define "chronik.earlierConfigMaps" -}}
+{{- $mounted := list }}
+{{- range include "chronik.livePods" . | fromJson }}{{ $mounted = append $mounted .configMap }}{{ end }}
+{{- $names := $mounted }}
+{{- with and .Release.IsUpgrade (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "chronik.name" .)) }}
+  {{- $names = append $names (include "chronik.podVersion" .spec.template | fromJson).configMap }}
+{{- end }}
+{{- range $names | compact | uniq }}
+  {{- $live := lookup "v1" "ConfigMap" $.Release.Namespace . }}
+  {{- $names = dig "metadata" "annotations" "chronik/earlier" "" $live | splitList " " | concat $names }}
+{{- end }}
+{{- $earlier := dict }}
+{{- range without $names "" (include "chronik.configMap" .) | uniq }}
+  {{- $live := lookup "v1" "ConfigMap" $.Release.Namespace . }}
+  {{- $marked := dig "metadata" "annotations" "helm.sh/resource-policy" "" $live }}
+  {{- if and (include "chronik.owns" (list $ $live)) (or $marked (has . $mounted)) }}
+    {{- $_ := set $earlier . (dict "data" $live.data "mounted" (has . $mounted)) }}
+  {{- end }}
+{{- end }}
+{{- toJson $earlier }}
+{{- end -}}
+
 {{/* Takes (list ROOT MESSAGE). The override names one revision, so that --reuse-values does not carry it into the next upgrade. */}}
 {{- define "chronik.failUnlessForced" -}}
 {{- $root := first . }}
