@@ -142,6 +142,17 @@ std::string Join(const std::vector<std::string>& lines) {
   return out;
 }
 
+// The names of the variables that set up Kafka's broker in its images. Those of applications are left out.
+std::string KafkaVariables(const std::map<std::string, std::string>& environment) {
+  std::string names;
+  for (const auto& [name, value] : environment) {
+    if (!name.starts_with("KAFKA_")) continue;
+    const size_t prefix = std::string_view(name.starts_with("KAFKA_CFG_") ? "KAFKA_CFG_" : "KAFKA_").size();
+    if (!KafkaNameHint(name.substr(prefix)).empty()) names += (names.empty() ? "" : ", ") + std::string(Trim(name));
+  }
+  return names;
+}
+
 }  // namespace
 
 Loader::Loader(Inputs inputs) : inputs_(std::move(inputs)), problems_(inputs_.problems) {
@@ -432,6 +443,8 @@ Result<Config> Loader::Finish() {
   }
   RefuseUnknownVariables(options);
   RefuseUnknownKeys(options);
+  if (const std::string names = KafkaVariables(inputs_.environment); !names.empty())
+    warnings_.push_back(ProblemText(names, "", "chronikd ignores Kafka's settings; chronik-launch translates them"));
   std::vector<Entry> entries;
   for (const OptionSpec& spec : options) {
     std::optional<Entry> entry = Resolve(spec, entries);
