@@ -155,6 +155,8 @@ def main() -> None:
                (HERE / "man/chronikd.md").read_text().replace("| FLAGS |\n", flags))
     write_page(prefix, ["chronik.toml"], 5, "configuration of chronikd", output(chronikd, "--generate-config-docs"))
     write_page(prefix, ["chronikctl"], 1, "operate a chronik cluster", output(chronikctl, "generate-docs"))
+    write_page(prefix, ["chronik-launch"], 1, "start chronikd with the settings of an Apache Kafka broker",
+               (HERE / "man/chronik-launch.md").read_text())
     kits = sorted(path.name for path in prefix.glob("bin/chronik-*-conformance"))
     write_page(prefix, ["chronik-plugin-check", *kits], 1, "test a chronik plugin",
                (HERE / "man/chronik-plugin-check.md").read_text())

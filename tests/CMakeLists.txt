@@ -154,6 +154,7 @@ if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL 
   chronik_python_test(profile_test FILE cli/profile_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(data_ctl_test FILE cli/data_ctl_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(lost_responses_test FILE cli/lost_responses_test.py TIMEOUT 600 LABEL cluster)
+  chronik_python_test(launcher_test FILE cli/launcher_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(dev_broker_test FILE cli/dev_broker_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(credentials_test FILE clients/credentials_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(security_ctl_test FILE cli/security_ctl_test.py TIMEOUT 600 LABEL cluster)

@@ -7,4 +7,5 @@ chronik_library(chronik_client
           token_source.cc
   PUBLIC chronik_config chronik_protocol chronik_security chronik_sdk CURL::libcurl OpenSSL::SSL
   PRIVATE jsoncpp_lib)
+chronik_alone(properties.cc)  # chronik-launch reads properties, and is no client
 chronik_test(client_unit_test SOURCES scram_client_test.cc scram_client.cc LIBS chronik_security)

@@ -18,7 +18,8 @@ chronik_executable(chronikctl
           ${apply_sources} ${task_sources} ${CHRONIK_FEATURE_COMMANDS}
   LIBS chronik_client chronik_catalog chronik_identity chronik_setup chronik_server chronik_stores chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups chronik_entries chronik_security chronik_sdk chronik_version OpenSSL::Crypto PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
   INSTALL broker)
-target_sources(chronikctl PRIVATE node_listing.cc)
+target_sources(chronikctl PRIVATE from_kafka.cc node_listing.cc)
+target_link_libraries(chronikctl PRIVATE chronik_from_kafka)
 foreach(feature IN LISTS CHRONIK_FEATURES)
   target_link_libraries(chronikctl PRIVATE $<TARGET_NAME_IF_EXISTS:chronik_${feature}_pure>)
   add_subdirectory(${PROJECT_SOURCE_DIR}/features/${feature}/ctl ${feature})
@@ -28,7 +29,7 @@ foreach(feature IN LISTS CHRONIK_FEATURES)
 endforeach()
 chronik_unit(deleted_topics.cc message_json.cc record_client.cc store.cc)
 chronik_unit(${apply_sources} ${task_sources})
-chronik_alone(manual.cc recover.cc rejoin_loss.cc)
+chronik_alone(from_kafka.cc manual.cc recover.cc rejoin_loss.cc)
 target_compile_options(chronikctl PRIVATE $<${CHRONIK_CLANG}:-Wno-gnu-statement-expression>)  # macros of librdkafka
 chronik_test(ctl_unit_test SOURCES bytes_text_test.cc bytes_text.cc log_comparison_test.cc log_comparison.cc
   LIBS chronik_security jsoncpp_lib)

@@ -10,6 +10,7 @@
 #include "tools/ctl/apply/apply.h"
 #include "tools/ctl/command_kinds.h"
 #include "tools/ctl/config_commands.h"
+#include "tools/ctl/from_kafka.h"
 #include "tools/ctl/plugin.h"
 #include "tools/ctl/store.h"
 #include "tools/ctl/support.h"
@@ -212,10 +213,12 @@ void AddPlacement(CLI::App* partitions, const LinePtr& line) {
 }
 
 void AddSupport(CLI::App* app, const LinePtr& line) {
-  AdminCommand(Group(app, "config", "The configuration of a running broker"), "show",
+  CLI::App* configs = Group(app, "config", "The configuration of a broker");
+  AdminCommand(configs, "show",
                "The settings that differ from the defaults, their origins, and warnings; secrets are hidden", line,
                [](Line& l) { return ConfigShow(l.globals, l.all); })
       ->add_flag("--all", line->all, "The defaults too");
+  AddFromKafka(configs, line);
   AdminCommand(
       app, "support-bundle",
       "One JSON document with a broker's configuration, health, partitions and machine; no records or secrets. "
