@@ -2,7 +2,6 @@
 #include "tools/ctl/from_kafka.h"
 
 #include <iostream>
-#include <memory>
 
 #include "tools/ctl/output.h"
 #include "tools/from_kafka/source.h"
@@ -38,11 +37,12 @@ int PrintTranslation(const Globals& globals, const std::string& properties) {
 }  // namespace
 
 void AddFromKafka(CLI::App* configs, const LinePtr& line) {
-  const auto properties = std::make_shared<std::string>();
+  const auto run = [configs](Line& l) {
+    return PrintTranslation(l.globals, configs->get_subcommand("from-kafka")->get_option("file")->as<std::string>());
+  };
   LocalCommand(configs, "from-kafka",
-               "Prints the settings of a Kafka broker as TOML, and a report on each to standard error", line,
-               [properties](Line& l) { return PrintTranslation(l.globals, *properties); })
-      ->add_option("file", *properties, "Kafka's server.properties; KAFKA_* and KAFKA_CFG_* variables override it")
+               "Prints the settings of a Kafka broker as TOML, and a report on each to standard error", line, run)
+      ->add_option("file", "Kafka's server.properties; KAFKA_* and KAFKA_CFG_* variables override it")
       ->type_name("FILE");
 }
 

@@ -44,6 +44,9 @@ KafkaSettings::KafkaSettings(const Inputs& inputs, std::vector<Finding>& finding
         Add(NameOfVariable(variable), value, Printable(variable), findings);
     }
   }
+  // An export that has failed must not start an open broker.
+  if (!inputs.properties_path.empty() && settings_.empty() && findings.empty())
+    findings.push_back({Outcome::kRefused, Printable(inputs.properties_path), "has no settings"});
 }
 
 void KafkaSettings::ReadProperties(const Inputs& inputs, std::vector<Finding>& findings) {

@@ -129,7 +129,8 @@ void TranslateByRules(Draft& draft) {
 
 void ReportRemaining(Draft& draft) {
   for (const Setting* setting : draft.settings.Remaining()) {
-    if (IsNeedless(setting->name)) {
+    const bool asks_for_no_security = setting->name == "security.protocol" && setting->value == "PLAINTEXT";
+    if (asks_for_no_security || IsNeedless(setting->name)) {
       draft.Note(Outcome::kNeedless, setting);
     } else {
       ReportUnknown(draft, *setting);

@@ -21,9 +21,9 @@ const Setting* TakeFor(Draft& draft, const config::Listener& listener, const std
 
 std::string StorePath(Draft& draft, const config::Listener& listener, const std::string& store) {
   const Setting* const type = TakeFor(draft, listener, store + ".type");
-  const std::string format = type != nullptr ? config::ToLower(type->value) : "pem";
+  const std::string format = type != nullptr ? config::ToLower(type->value) : "";
   // Java's type JKS also reads PKCS#12, so the broker judges such a file by its content.
-  if (format != "pem" && format != "pkcs12" && format != "jks")
+  if (type != nullptr && format != "pem" && format != "pkcs12" && format != "jks")
     draft.Refuse(type, Quoted(type->value) + " is not PEM or PKCS12");
   const Setting* const location = TakeFor(draft, listener, store + ".location");
   const Setting* const file = TakeFor(draft, listener, store + ".filename");

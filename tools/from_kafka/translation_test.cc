@@ -122,6 +122,8 @@ TEST(FromKafka, RefusesWhatWouldBeUnsafe) {
       {"authorizer.class.name=com.example.Own", "'com.example.Own' is not one of"},
       {"principal.builder.class=com.example.Own", "cannot honour"},
       {"node.id=1\ncontroller.quorum.voters=1@a:1,2@b:1\nsecurity.inter.broker.protocol=SSL", "between nodes"},
+      {"# nothing", "server.properties: has no settings"},
+      {"security.protocol=SASL_SSL", "cannot honour"},
       {"process.roles=controller", "every node of chronik is both"},
       {"node.id=4\ncontroller.quorum.voters=1@a:1", "lacks this node, 4"},
       {"zookeeper.connect=z:1\noffsets.topic.replication.factor=3", "suggests several brokers"},
