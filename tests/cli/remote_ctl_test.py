@@ -18,7 +18,7 @@ from differential.wire import frame_request
 from secure_nodes import SecureNode
 
 LOCAL = {"log dump", "log verify", "log salvage", "archive list", "archive verify", "archive set-aside", "cluster rejoin",
-         "plugin inspect", "profile list"}
+         "plugin inspect", "profile list", "config from-kafka"}
 READS = ["cluster status", "cluster health", "cluster members", "cluster upgrade status", "partitions list", "balance status",
          "balance plan", "balance explain t 0", "archive status", "topic stats", "user list", "acl list", "support-bundle",
          "client list", "client connections", "event list", "validator list", "policy status"]
