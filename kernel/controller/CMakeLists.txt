@@ -9,3 +9,4 @@ chronik_library(chronik_controller
           store_rebuilder.cc store_service.cc throttles.cc topic_service.cc upgrades.cc usage_exchange.cc
           majority_check.cc moved_sink_check.cc partition_scan.cc replica_intake.cc size_exchange.cc topic_rules.cc damage_rebuilder.cc vitals_exchange.cc
   PUBLIC chronik_evidence chronik_partition chronik_planner chronik_membership chronik_cluster)
+chronik_test(lease_markers_test SOURCES lease_markers_test.cc LIBS chronik_controller)

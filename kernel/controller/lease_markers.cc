@@ -49,7 +49,10 @@ void LeaseMarkers::ReadRoot(Callback<Status> done) {
       return ReadPages(archive::RenewalsPrefix(cluster_id_), std::move(done));
     if (std::exchange(page_, root_.page) == root_.page) return done({});
     current_ = {};
-    ReadPages(archive::LeasePrefix(cluster_id_, page_), std::move(done));
+    // The page may be emptied during its listing. By then the root has a newer marker, so the root is listed last.
+    ReadPages(archive::LeasePrefix(cluster_id_, page_), [this, done = std::move(done)](const Status& listed) mutable {
+      listed.ok() ? ReadRoot(std::move(done)) : done(listed);
+    });
   });
 }
 
