@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: a start that drops a commit which may have completed says so, until the host has made up for it (LS-46).
 // Method: a store on a test disk is killed, loses its receipts as in a power cut, and has its last commit damaged.
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <optional>
@@ -82,6 +83,25 @@ TEST_F(DroppedCommitsTest, DamageToTheHeaderOrARecordConcernsTheWholeLane) {
     DamageLastFrame(offset);
     EXPECT_EQ(DroppedOf(1), DroppedCommits::kUnknown);
     EXPECT_EQ(DroppedOf(2), DroppedCommits::kUnknown);
+  }
+}
+
+TEST_F(DroppedCommitsTest, TheTrailerTellsOfACommitWhoseBeginningIsGone) {
+  Append(1, 1);
+  Kill();
+  RemoveReceipt();
+  const auto sound = disk_->Copy();
+  const std::string path = Journal().back();
+  const uint64_t frame = LastFrame(path);
+  for (const size_t bytes : {16, 64, 512, 4000}) {
+    for (const char filler : {'\0', 'x'}) {
+      rig_.reset();
+      disk_ = sound->Copy();
+      disk_->Put(path, disk_->Content(path).replace(frame, bytes, bytes, filler));
+      Boot(Roomy());
+      EXPECT_EQ(DroppedOf(1), DroppedCommits::kUnknown) << bytes;
+      EXPECT_THAT(rig_->host().warnings(), testing::ElementsAre(testing::HasSubstr("dropping the last commit")));
+    }
   }
 }
 

@@ -159,6 +159,11 @@ bool IsDamagedFrameHeader(const uint8_t* in, uint64_t file_id) {
   return (has_magic || found_id == file_id) && !DecodeFrameHeader(in, found_id);
 }
 
+uint64_t DecodeFrameTrailer(const uint8_t* in, uint64_t file_id) {
+  ByteReader r(in, kFrameTrailerBytes);
+  return r.Get<uint64_t>() == file_id ? r.Get<uint64_t>() : 0;
+}
+
 void EntryMeta::BeginAt(uint64_t first, int64_t offset) {
   if (first <= first_index() || first > index) return;
   span = static_cast<uint32_t>(index - first + 1);
@@ -265,7 +270,7 @@ std::vector<iovec> FrameBuilder::Finish(FrameHeader header) {
   header.meta_crc = Crc32c(meta_.out().data(), meta_.out().size());
   EncodeFrameHeader(header, header_);
   std::vector<iovec> parts;
-  parts.reserve(2 * pieces_.size() + 3);
+  parts.reserve(2 * pieces_.size() + 4);
   parts.push_back({header_, kFrameHeaderBytes});
   size_t at = 0;
   char* const meta = meta_.out().data();
@@ -275,8 +280,13 @@ std::vector<iovec> FrameBuilder::Finish(FrameHeader header) {
     parts.push_back({const_cast<void*>(piece.payload), piece.payload_size});
   }
   if (meta_.out().size() > at) parts.push_back({meta + at, meta_.out().size() - at});
-  if (const uint64_t padding = padded_bytes() - kFrameHeaderBytes - body_bytes_; padding > 0) {
-    parts.push_back({zeros.data(), padding});
+  const uint64_t padding = padded_bytes() - kFrameHeaderBytes - body_bytes_;
+  const uint64_t trailer_bytes = padding >= kFrameTrailerBytes && !header.is_deferred ? kFrameTrailerBytes : 0;
+  if (padding > trailer_bytes) parts.push_back({zeros.data(), padding - trailer_bytes});
+  if (trailer_bytes > 0) {
+    std::memcpy(trailer_, &header.file_id, sizeof header.file_id);
+    std::memcpy(trailer_ + sizeof header.file_id, &header.sequence, sizeof header.sequence);
+    parts.push_back({trailer_, trailer_bytes});
   }
   return parts;
 }

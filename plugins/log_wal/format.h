@@ -28,6 +28,7 @@ inline constexpr uint64_t kSectorBytes = 512;
 inline constexpr uint64_t kFileHeaderBytes = 4096;
 inline constexpr size_t kFileHeaderUsedBytes = 52;  // up to the end of its checksum
 inline constexpr size_t kFrameHeaderBytes = 64;
+inline constexpr size_t kFrameTrailerBytes = 16;
 inline constexpr size_t kEntryHeaderBytes = 48;
 // No index, offset, run or number gets there, so that one may always be added.
 inline constexpr uint64_t kCountMax = uint64_t{1} << 62;
@@ -61,6 +62,8 @@ void EncodeFrameHeader(const FrameHeader& header, uint8_t* out);
 std::optional<FrameHeader> DecodeFrameHeader(const uint8_t* in, uint64_t file_id);
 // Whether `in` fails its checksum, and yet has the magic of a frame or this file's id.
 bool IsDamagedFrameHeader(const uint8_t* in, uint64_t file_id);
+// The sequence of the frame of this file that ends with the kFrameTrailerBytes at `in`; 0 if none does.
+uint64_t DecodeFrameTrailer(const uint8_t* in, uint64_t file_id);
 
 enum class RecordType : uint32_t {
   kAppend = 1,
@@ -175,6 +178,7 @@ class FrameBuilder {
   size_t body_bytes_ = 0;
   uint32_t record_count_ = 0;
   uint8_t header_[kFrameHeaderBytes];
+  uint8_t trailer_[kFrameTrailerBytes];
 };
 
 // The records of a frame's body, their payloads as slices of `body`. False: it is damaged. An unknown record type is

@@ -140,6 +140,10 @@ Failure FoundJournal::FindOutIfSynced(bool* was_synced) {
       const uint64_t bytes = std::min<uint64_t>(block.size(), file.size - from);
       if (const int error = reader_->ReadAt(from, block.writable(), bytes)) return Io(file.path, error);
       for (uint64_t at = 0; at + kFrameHeaderBytes <= bytes; at += kFrameAlign) {
+        if (at + kFrameAlign <= bytes) {
+          const uint8_t* const trailer = block.data() + at + kFrameAlign - kFrameTrailerBytes;
+          newest_trailer_ = std::max(newest_trailer_, DecodeFrameTrailer(trailer, file.header.file_id));
+        }
         const auto header = DecodeFrameHeader(block.data() + at, file.header.file_id);
         if (!header || header->durable_sequence >= header->sequence) continue;
         proven = std::max(proven, header->durable_sequence);
@@ -161,6 +165,8 @@ Failure FoundJournal::ReadDropped(Dropped* dropped) {
     if (const int error = reader_->ReadAt(behind, head.data(), head.size())) return Io(file.path, error);
     dropped->is_unreadable = IsDamagedFrameHeader(head.data(), file.header.file_id);
   }
+  dropped->is_unreadable |= newest_trailer_ > (has_frame ? newest_->header.sequence : last_frame());
+  if (dropped->is_unreadable) dropped->warning = Place(behind) + ": dropping the last commit, whose header is lost";
   if (dropped->is_unreadable || !has_frame || newest_->header.is_deferred) return {};
   const uint64_t position = newest_->position + kFrameHeaderBytes;
   std::optional<Salvage> salvage;

@@ -31,6 +31,7 @@ class FoundJournal {
   struct Dropped {
     bool is_unreadable = false;
     std::vector<Record> records;  // empty if there is no such commit
+    std::string warning;          // unless ReadFrames has given one
   };
   using Visitor = std::function<Failure(const Frame&, const std::vector<Record>&)>;
   // Gets the records of a frame that may not have been synced, and says whether what they refer to is torn.
@@ -66,6 +67,7 @@ class FoundJournal {
 
   std::optional<uint64_t> proven_;  // the file itself proves its frames durable up to this one; empty until needed
   std::optional<Frame> newest_;     // of the frames that the same search has seen
+  uint64_t newest_trailer_ = 0;     // likewise, by the sequence in their trailers
   std::unique_ptr<SalvagedFile> reader_;
 };
 

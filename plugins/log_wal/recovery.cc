@@ -200,6 +200,7 @@ Failure Recovery::NoteDroppedCommits() {
   for (const auto& [lane, found] : last_files) {
     FoundJournal::Dropped dropped;
     if (Failure f = found->ReadDropped(&dropped); !f.ok()) return f;
+    if (!dropped.warning.empty()) store_.host().Log(CHR_LOG_WARN, dropped.warning);
     if (store_.options().sync_always) NoteDropped(lane, dropped);
   }
   const int error = commits.Save();
