@@ -105,12 +105,11 @@ std::optional<std::vector<NodeId>> FloorExchange::OthersOf(GroupId group, const 
     const metadata::TopicPtr topic = context_.state().image->FindTopic(place->topic);
     const metadata::Partition& partition = topic->partitions[static_cast<size_t>(place->partition.value)];
     if (planner::IsHeldBy(partition, context_.self())) others = partition.Holders();
-    const auto asked = only_asked_.find(group);
-    std::erase_if(others, [&](NodeId node) {
-      const bool is_left_out = asked != only_asked_.end() && std::ranges::count(asked->second, node) == 0;
-      return !partition.Votes(node) || context_.state().image->IsGivenUp(node) || is_left_out;
-    });
+    std::erase_if(others,
+                  [&](NodeId node) { return !partition.Votes(node) || context_.state().image->IsGivenUp(node); });
   }
+  if (const auto asked = only_asked_.find(group); asked != only_asked_.end())
+    std::erase_if(others, [&](NodeId node) { return std::ranges::count(asked->second, node) == 0; });
   // Release 0.1.0 cannot report.
   std::erase_if(others, [this](NodeId node) {
     return node == context_.self() || (context_.state().IsAlive(node) && guard_.RevisionOf(node) == 0);
@@ -138,8 +137,7 @@ void FloorExchange::NotePossibleLoss(GroupId group, const raft::LogReports& repo
   if (context_.executor.Now() >= lossy_until_) lossy_.clear();
   lossy_until_ = context_.executor.Now() + kLossShownFor;
   if (!lossy_.insert(group).second) return;
-  CHRONIK_LOG(kWarn) << "partition " << PartitionName(group) << " has durability=replicated. If its replicas have "
-                     << "lost power, its newest records may be lost";
+  CHRONIK_LOG(kWarn) << "partition " << PartitionName(group) << " may have lost its newest records in a crash";
 }
 
 std::string FloorExchange::PartitionName(GroupId group) const {
@@ -202,7 +200,7 @@ void FloorExchange::LogWaiting(const std::set<NodeId>& awaited) {
       strict_ ? R"(cluster.restart_check is "strict". If those are lost, start this node with "stamps")"
               : "a crash may have lost their newest records. If those are lost, see \"If a node does not return\" in "
                 "docs/durability.md";
-  CHRONIK_LOG(kWarn) << held_.size() << " replicas take no part until they have heard from nodes "
+  CHRONIK_LOG(kWarn) << "replicas of this node (" << held_.size() << ") take no part until they have heard from nodes "
                      << membership::ListOf({awaited.begin(), awaited.end()}) << ", because " << why;
 }
 

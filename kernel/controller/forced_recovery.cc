@@ -24,6 +24,8 @@ Status CheckReplica(const replica::Replica& replica, const planner::RecoveryRequ
   return planner::CheckRecovery(request, {raft->configuration(), raft->last_index(), replica.log_end_offset()});
 }
 
+Error NoneLeadsYet() { return {ErrorCode::kTimedOut, "the replicas were told to go on, and none leads yet"}; }
+
 cluster::LogEnd EndOf(const replica::Replica& replica) {
   const raft::RaftGroup& raft = *replica.raft();
   const raft::EntryId applied = replica.applied();  // a snapshot may be ahead of the log
@@ -97,7 +99,7 @@ void ForcedRecovery::RecoverPartition(const std::string& topic, PartitionId inde
   const GroupId group = assignment.group;
   if (context_.state().HasLiveLeader(group))
     return done(Error{ErrorCode::kElectionNotNeeded, NameOf(context_.state().leader(group).leader) + " leads it"});
-  if (AwaitsAbsentVoters(topic, assignment)) return EndWait(assignment, accept_loss, std::move(done));
+  if (AwaitsAbsentVoters(topic, assignment)) return EndWait(group, assignment.Holders(), accept_loss, std::move(done));
   planner::RecoveryRequest request{context_.self(), {}, accept_loss};
   for (const NodeId node : assignment.Holders()) {
     if (IsPresent(node)) request.present.push_back(metadata_.image()->MemberOf(assignment, node));
@@ -117,32 +119,43 @@ void ForcedRecovery::RecoverPartition(const std::string& topic, PartitionId inde
   });
 }
 
-// A majority is there, but its replicas may have lost unsynced records that an absent one has.
-bool ForcedRecovery::AwaitsAbsentVoters(const std::string& topic, const metadata::Partition& assignment) const {
-  const std::vector<NodeId> voters = assignment.Voters();
+bool ForcedRecovery::LacksMinority(const std::vector<NodeId>& voters) const {
   const auto present = static_cast<size_t>(std::ranges::count_if(voters, [this](NodeId n) { return IsPresent(n); }));
-  const bool defers_syncs = metadata::SettingsOf(context_.state().image->FindTopic(topic)->configs).defers_syncs;
-  return (defers_syncs || floors_.IsInDoubt(assignment.group)) && present < voters.size() &&
-         2 * present > voters.size();
+  return present < voters.size() && 2 * present > voters.size();
 }
 
-void ForcedRecovery::EndWait(const metadata::Partition& assignment, bool accept_loss, LeaderCallback done) {
+// A majority is there, but a crash may have cost its replicas records that an absent one has.
+bool ForcedRecovery::AwaitsAbsentVoters(const std::string& topic, const metadata::Partition& assignment) const {
+  const bool defers_syncs = metadata::SettingsOf(context_.state().image->FindTopic(topic)->configs).defers_syncs;
+  return (defers_syncs || floors_.IsInDoubt(assignment.group)) && LacksMinority(assignment.Voters());
+}
+
+void ForcedRecovery::EndWait(GroupId group, const std::vector<NodeId>& members, bool accept_loss, LeaderCallback done) {
   std::vector<NodeId> present;
   std::vector<NodeId> absent;
-  for (const NodeId node : assignment.Holders()) (IsPresent(node) ? present : absent).push_back(node);
+  for (const NodeId node : members) (IsPresent(node) ? present : absent).push_back(node);
   if (!accept_loss) {
     return done(Error{ErrorCode::kInvalidArgument,
                       "after a crash it waits for nodes " + membership::ListOf(absent) +
                           ", which may have the only copy of its newest records. The other replicas would go on with "
                           "the longest log that they have. To do it, say accept_loss (--accept-loss)"});
   }
-  const GroupId group = assignment.group;
   floors_.EndWait(group, present);
+  if (group == kMetaGroup) return AwaitMetadataLeader(std::move(done));
   waiters_.AwaitElection(group, context_.state().leader(group).epoch, kRecoveredElectionTimeout,
                          [done = std::move(done)](std::optional<model::LeaderInfo> elected) mutable {
                            if (elected) return done(*elected);
-                           done(Error{ErrorCode::kTimedOut, "the replicas were told to go on, and none leads yet"});
+                           done(NoneLeadsYet());
                          });
+}
+
+// LeaderWaiters hears only of this node's own election as the metadata's leader.
+void ForcedRecovery::AwaitMetadataLeader(LeaderCallback done) {
+  auto on_caught_up = [this, done = std::move(done)](const Status& caught_up) mutable {
+    if (!caught_up.ok() || metadata_.raft() == nullptr) return done(NoneLeadsYet());
+    done(model::LeaderInfo{metadata_.leader(), static_cast<int32_t>(metadata_.raft()->soft_state().term.value)});
+  };
+  metadata_.CatchUp(std::move(on_caught_up), kRecoveredElectionTimeout);
 }
 
 Status ForcedRecovery::CheckMetadata(bool accept_loss) const {
@@ -161,6 +174,11 @@ Status ForcedRecovery::CheckMetadata(bool accept_loss) const {
 // with it, so all connected nodes are asked first.
 void ForcedRecovery::RecoverMetadata(bool accept_loss, LeaderCallback done) {
   CHRONIK_CHECK_THREAD(context_.executor);
+  if (floors_.IsInDoubt(kMetaGroup) && metadata_.raft() != nullptr) {
+    std::vector<NodeId> voters;
+    for (const ReplicaId voter : raft::Voters(metadata_.raft()->configuration())) voters.push_back(voter.node());
+    if (LacksMinority(voters)) return EndWait(kMetaGroup, voters, accept_loss, std::move(done));
+  }
   if (const Status possible = CheckMetadata(true); !possible.ok()) return done(possible.error());
   const std::vector<NodeId> others(context_.state().connected.begin(), context_.state().connected.end());
   auto on_answers = [this, accept_loss, done = std::move(done)](const std::vector<Status>& answers) mutable {

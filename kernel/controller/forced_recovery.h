@@ -32,8 +32,10 @@ class ForcedRecovery {
   bool IsPresent(NodeId node) const;
 
  private:
+  bool LacksMinority(const std::vector<NodeId>& voters) const;
   bool AwaitsAbsentVoters(const std::string& topic, const metadata::Partition& assignment) const;
-  void EndWait(const metadata::Partition& assignment, bool accept_loss, LeaderCallback done);
+  void EndWait(GroupId group, const std::vector<NodeId>& members, bool accept_loss, LeaderCallback done);
+  void AwaitMetadataLeader(LeaderCallback done);
   Status CheckMetadata(bool accept_loss) const;
   Result<cluster::LogEnd> MetadataEnd() const;
   Status CheckNotAhead(NodeId node, const Result<cluster::LogEnd>& theirs) const;

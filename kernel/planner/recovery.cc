@@ -29,10 +29,12 @@ Status CheckRecovery(const RecoveryRequest& request, const Survivor& survivor) {
       members.empty() ? "this node's replica does not know the group's members"
                       : "it has replicas on nodes " + NodesOf(members) + "; left with their data: " + NodesOf(left);
   if (raft::QuorumHolds(survivor.configuration, is_present)) {
-    return Error{ErrorCode::kElectionNotNeeded,
-                 who +
-                     ". That is a majority, which elects a leader by itself; a node whose replica is beyond repair "
-                     "has to be stopped first. A replica whose store is offline counts until `store replace`"};
+    return Error{
+        ErrorCode::kElectionNotNeeded,
+        who +
+            ". That is a majority, which elects a leader by itself; a node whose replica is beyond repair "
+            "has to be stopped first. A replica whose store is offline counts until `store replace`. If a node "
+            "warns with awaits_replicas, run this command there"};
   }
   if (request.accept_loss) return {};
   const bool joining = request.learner_may_recover && members.empty() && !request.present.empty();

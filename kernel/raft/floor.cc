@@ -54,7 +54,7 @@ Floor ResolvedFloor(const LogReports& reports, const Doubt& doubt) {
 bool MayHaveLostCommitted(const LogReports& reports, const Doubt& doubt, size_t voters) {
   const auto is_whole = [](const auto& row) { return row.second.votes && !row.second.below_floor; };
   const size_t majority = (voters / 2) + 1;
-  return doubt.unsynced && !HasUnsynced(reports, doubt.term, *doubt.unsynced) &&
+  return !Resolves(reports, doubt) &&
          static_cast<size_t>(std::ranges::count_if(reports, is_whole)) + majority <= voters;
 }
 

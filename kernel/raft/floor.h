@@ -57,7 +57,7 @@ struct Doubt {
 // is high enough, whoever else has not reported.
 bool Resolves(const LogReports& reports, const Doubt& doubt);
 Floor ResolvedFloor(const LogReports& reports, const Doubt& doubt);
-// Whether unsynced committed entries may be gone from all `voters` of the group, of which the replica is one.
+// Whether committed entries may be gone from all `voters` of the group, of which the replica is one.
 bool MayHaveLostCommitted(const LogReports& reports, const Doubt& doubt, size_t voters);
 
 // The voters according to the best log, for a group whose members are known from its log alone.

@@ -9,7 +9,7 @@ damaged-commit has the real loss.
 import unittest
 
 from chronik_process import wait_until
-from cluster_nodes import Cluster, ClusterTest, Writer, await_healthy, read_all
+from cluster_nodes import Cluster, ClusterTest, Writer, await_healthy, ctl, read_all
 
 
 class DroppedCommit(ClusterTest):
@@ -39,9 +39,10 @@ class DroppedCommit(ClusterTest):
         self.check_records()
 
     def test_an_operator_ends_the_wait(self):
-        self.node.terminate()
-        self.note.unlink()
-        self.node.start(60)
+        self.assertIn("the metadata has no leader", ctl(self.node, "partitions", "recover", "--accept-loss").stderr)
+        self.accept_loss(self.node, "cluster", "recover-metadata", announced="waits for nodes 3")
+        wait_until(lambda: "t-0 must first hear from nodes 3" in ctl(self.node, "cluster", "health").stdout, 60, "health says why")
+        self.accept_loss(self.node, "partitions", "recover", "--topic", "t", "--partition", 0, announced="waits for nodes 3")
         self.check_records()
 
 

@@ -57,11 +57,16 @@ std::vector<Group> WithoutLeader(const Globals& globals, const std::string& topi
         GetAdmin(globals, topic.empty() ? "/v1/partitions" : "/v1/partitions?topic=" + Escape(topic));
     std::vector<Group> found;
     std::string undecided;
+    bool has_open_replica = false;
     for (const Json::Value& partition : said["partitions"]) {
       Group group = PartitionGroup(partition["topic"].asString(), partition["partition"].asString());
       if (IsAboutToLoseLeader(partition, cluster)) undecided = group.name;
       if (partition["leader"].isNull() && !partition["local"].isNull()) found.push_back(std::move(group));
+      has_open_replica |= !partition["local"].isNull();
     }
+    if (!has_open_replica && cluster["metadata"]["leader"].isNull())
+      throw Failure(kFailed,
+                    "the metadata has no leader, so this node has opened no replica; see `cluster recover-metadata`");
     if (undecided.empty()) return found;
     if (std::chrono::steady_clock::now() >= deadline) {
       throw Failure(kFailed, undecided +
