@@ -41,7 +41,7 @@ class DroppedCommit(ClusterTest):
     def test_an_operator_ends_the_wait(self):
         self.assertIn("the metadata has no leader", ctl(self.node, "partitions", "recover", "--accept-loss").stderr)
         self.accept_loss(self.node, "cluster", "recover-metadata", announced="waits for nodes 3")
-        wait_until(lambda: "t-0 must first hear from nodes 3" in ctl(self.node, "cluster", "health").stdout, 60, "health says why")
+        wait_until(lambda: "t-0 must first hear from nodes 3" in ctl(self.node, "cluster", "health").stdout, 60, "a warning")
         self.accept_loss(self.node, "partitions", "recover", "--topic", "t", "--partition", 0, announced="waits for nodes 3")
         self.check_records()
 
