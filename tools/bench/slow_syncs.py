@@ -48,11 +48,11 @@ class Column(NamedTuple):
 
 
 class Bench:
-    """Starts each broker when it is first needed."""
+    """Starts each broker when it is first needed. Each column has its own, so that all have the same history."""
 
     def __init__(self, options: argparse.Namespace, stack: contextlib.ExitStack) -> None:
         self.options, self.stack = options, stack
-        self.running: dict[tuple[Any, float, int], Any] = {}
+        self.running: dict[tuple[Column, int], Any] = {}
 
     def start(self, column: Column, nodes: int) -> Any:
         broker = brokers.make(column.kind, nodes, self.options.on)
@@ -67,7 +67,7 @@ class Bench:
         return broker
 
     def measure(self, row: Row, column: Column) -> float:
-        key = column.kind, column.delay_ms, row.nodes
+        key = column, row.nodes
         if key not in self.running:
             self.running[key] = self.start(column, row.nodes)
         with brokers.awake(self.running[key]) as broker:
