@@ -23,6 +23,10 @@ bool IsIdempotent(const metadata::Command& command) {
          std::holds_alternative<metadata::SetClusterId>(command);
 }
 
+Error StoppedBeforeOutcome() {
+  return {ErrorCode::kShuttingDown, "the broker is shutting down; the outcome is unknown"};
+}
+
 }  // namespace
 
 MetadataClient::MetadataClient(Context& context, const NodeIdentity& identity, ClusterGuard& guard,
@@ -55,10 +59,7 @@ Status MetadataClient::Open(log::OpenedGroup log) {
 void MetadataClient::Close(Task done) {
   CHRONIK_CHECK_THREAD(context_.executor);
   closed_ = true;
-  while (!proposals_.empty()) {
-    Finish(proposals_.begin()->first,
-           Error{ErrorCode::kShuttingDown, "the broker is shutting down; the outcome is unknown"});
-  }
+  while (!proposals_.empty()) Finish(proposals_.begin()->first, StoppedBeforeOutcome());
   if (!group_) return done();
   auto close_log = [this, done = std::move(done)]() mutable {
     const log::GroupHandle handle = group_->handle();
@@ -170,6 +171,8 @@ void MetadataClient::OnAppended(uint64_t id, const Result<raft::EntryId>& entry)
   if (!proposals_.contains(id)) return;
   if (!entry.ok()) return OnFailed(id, entry.error());
   group_->Await(*entry, [this, id](Result<metadata::Effect> effect) {
+    // A node that stops publishes no image, so a client would be told of a change that the node then does not show.
+    if (context_.stopping()) return Finish(id, StoppedBeforeOutcome());
     effect.ok() ? Finish(id, std::move(effect)) : OnFailed(id, effect.error());
   });
 }
