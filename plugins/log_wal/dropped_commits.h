@@ -25,7 +25,7 @@ class DroppedCommits {
   };
   static constexpr LastEntry kUnknown{UINT64_MAX, UINT64_MAX};
 
-  // What a group with the hard state `kept` loses with `record`. Nothing if no other replica can rely on that record.
+  // The last entry that a group with the hard state `kept` loses with `record`. Empty if no replica relies on it.
   static std::optional<LastEntry> LossOf(const Record& record, const chr_hard_state& kept);
 
   DroppedCommits(FileSystem& fs, std::string directory) : fs_(fs), directory_(std::move(directory)) {}

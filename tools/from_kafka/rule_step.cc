@@ -10,7 +10,7 @@
 namespace chronik::from_kafka {
 namespace {
 
-// What one of Kafka's units is in those of chronik's key: nanoseconds for a duration, otherwise milliseconds.
+// The factor from Kafka's unit to that of chronik's key: nanoseconds for a duration, otherwise milliseconds.
 int64_t Factor(RuleKind kind, const config::OptionSpec& spec) {
   const int64_t millisecond = spec.type == config::OptionType::kDuration ? 1'000'000 : 1;
   switch (kind) {
