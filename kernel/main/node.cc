@@ -434,6 +434,7 @@ Status Node::Start() {
   limits.connection_bytes_max = b.connection_request_bytes_max;
   limits.total_bytes_max = n.resources.request_bytes;
   limits.evictable_bytes_max = n.resources.evictable_bytes;
+  limits.send_backlog_bytes_max = n.resources.budget_bytes / 4;
   limits.idle_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(b.connections_max_idle);
   limits.authentication_timeout =
       std::chrono::ceil<std::chrono::milliseconds>(n.setup.settings.security.authentication_timeout);

@@ -9,7 +9,7 @@ chronik_alone(round_trip.cc)
 
 chronik_test(server_test
   SOURCES connection_order_test.cc connection_pace_test.cc connection_test.cc evictable_write_test.cc
-          send_pieces_test.cc server_test.cc shard_test.cc
+          send_backlog_test.cc send_pieces_test.cc server_test.cc shard_test.cc
   LIBS chronik_server)
 # A program of its own, because it replaces the sink of the log.
 chronik_test(stall_meter_test SOURCES stall_meter_test.cc LIBS chronik_server)

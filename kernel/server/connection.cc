@@ -428,6 +428,7 @@ void Connection::OnAnswer(uint64_t id, Responder::Kind kind, ByteChain response,
 // Sends the answered requests at the head of the queue in one call.
 void Connection::Write() {
   if (writing_ || closed_) return;
+  backlog_.Share(stream_.socket().native_handle(), state_.limits.send_backlog_bytes_max, state_.connections());
   while (!slots_.empty() && slots_.front().answered && !slots_.front().end && out_.size() < 64) {
     Slot& slot = slots_.front();
     if (slot.hang_up && !out_.empty()) break;

@@ -15,6 +15,7 @@
 #include "kernel/security/session.h"
 #include "kernel/server/dispatcher.h"
 #include "kernel/server/listener.h"
+#include "kernel/server/send_backlog.h"
 #include "kernel/server/server_state.h"
 #include "kernel/server/stream.h"
 
@@ -148,6 +149,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::vector<ByteChain> out_;  // being written
   std::vector<boost::asio::const_buffer> out_parts_;
   size_t out_charged_ = 0;
+  SendBacklog backlog_;
   bool large_in_flight_ = false;          // in slots_ or out_
   std::shared_ptr<WaitSignal> followed_;  // of the large one in flight, until something follows it
   bool large_in_out_ = false;

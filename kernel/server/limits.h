@@ -24,6 +24,7 @@ struct Limits {
   // The part of that which responses with a ResponseSource keep while their sockets are full; beyond it they are
   // evicted. A single response that is larger counts like any other.
   uint64_t evictable_bytes_max = 256u << 20;
+  uint64_t send_backlog_bytes_max = 256u << 20;    // in the sockets of all connections, outside the heap (SendBacklog)
   std::chrono::milliseconds idle_timeout{600000};  // nothing received, nothing in flight
   // Half a request, and less than kProgressBytes more of it. While memory is short, also for a whole request at its
   // pace so far, and for an answer of which nothing is read.
