@@ -105,6 +105,30 @@ TEST_F(DroppedCommitsTest, TheTrailerTellsOfACommitWhoseBeginningIsGone) {
   }
 }
 
+TEST_F(DroppedCommitsTest, ACommitThatEndsNearTheEndOfABlockHasATrailerToo) {
+  Options in_the_journal = Roomy();
+  in_the_journal.bulk_bytes = 1 << 20;
+  constexpr size_t kOverhead = kFrameHeaderBytes + 20 + 48;  // the record, and its entry's meta
+  for (size_t bytes = kFrameAlign - kOverhead - 20; bytes <= kFrameAlign - kOverhead + 4; ++bytes) {
+    SCOPED_TRACE(bytes);
+    rig_.reset();
+    Boot(in_the_journal);
+    for (const uint64_t id : {1, 2}) ASSERT_TRUE(rig_->Open(id).ok());
+    ExpectImage(1);
+    Append(1, 1, bytes);
+    Kill();
+    RemoveReceipt();
+    const auto sound = disk_->Copy();
+    const std::string path = Journal().back();
+    const uint64_t frame = LastFrame(path);
+    disk_->Put(path, disk_->Content(path).replace(frame, 512, 512, '\0'));
+    Boot(in_the_journal);
+    EXPECT_EQ(DroppedOf(1), DroppedCommits::kUnknown);
+    rig_.reset();
+    disk_ = sound->Copy();
+  }
+}
+
 TEST_F(DroppedCommitsTest, ADeferredCommitDoesNotCount) {
   rig_->SetHints(CHR_LOG_DEFER_SYNC);
   Append(1, 1);

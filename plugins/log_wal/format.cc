@@ -240,6 +240,7 @@ void FrameBuilder::Add(const Record& record) {
   }
   body_bytes_ += meta_.out().size() - before + payload_bytes;
   ++record_count_;
+  last_group_ = record.group;
 }
 
 void FrameBuilder::AddReference(const Record& append, const PayloadLocation& location) {
@@ -259,12 +260,24 @@ void FrameBuilder::AddReference(const Record& append, const PayloadLocation& loc
   for (const Entry& entry : append.entries) PutEntryMeta(meta_, entry.meta);
   body_bytes_ += meta_.out().size() - before;
   ++record_count_;
+  last_group_ = append.group;
 }
 
-uint64_t FrameBuilder::padded_bytes() const { return AlignUp(kFrameHeaderBytes + body_bytes_); }
+uint64_t FrameBuilder::padded_bytes() const { return AlignUp(kFrameHeaderBytes + body_bytes_ + kFrameTrailerBytes); }
+
+// A reader finds the next frame by the size of the body, so only a longer body gives the trailer a block. The filler
+// ends residence 0, which no group has: every release replays it without effect.
+void FrameBuilder::MakeRoomForTrailer() {
+  if (AlignUp(kFrameHeaderBytes + body_bytes_) == padded_bytes()) return;
+  Record filler;
+  filler.type = RecordType::kLeave;
+  filler.group = last_group_;
+  Add(filler);
+}
 
 std::vector<iovec> FrameBuilder::Finish(FrameHeader header) {
   static std::string zeros(kFrameAlign, '\0');
+  MakeRoomForTrailer();
   header.body_bytes = static_cast<uint32_t>(body_bytes_);
   header.record_count = record_count_;
   header.meta_crc = Crc32c(meta_.out().data(), meta_.out().size());
@@ -281,7 +294,7 @@ std::vector<iovec> FrameBuilder::Finish(FrameHeader header) {
   }
   if (meta_.out().size() > at) parts.push_back({meta + at, meta_.out().size() - at});
   const uint64_t padding = padded_bytes() - kFrameHeaderBytes - body_bytes_;
-  const uint64_t trailer_bytes = padding >= kFrameTrailerBytes && !header.is_deferred ? kFrameTrailerBytes : 0;
+  const uint64_t trailer_bytes = header.is_deferred ? 0 : kFrameTrailerBytes;
   if (padding > trailer_bytes) parts.push_back({zeros.data(), padding - trailer_bytes});
   if (trailer_bytes > 0) {
     std::memcpy(trailer_, &header.file_id, sizeof header.file_id);

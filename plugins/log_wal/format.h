@@ -173,10 +173,14 @@ class FrameBuilder {
     const void* payload;
     size_t payload_size;
   };
+
+  void MakeRoomForTrailer();
+
   ByteWriter meta_;
   std::vector<Piece> pieces_;
   size_t body_bytes_ = 0;
   uint32_t record_count_ = 0;
+  uint64_t last_group_ = 0;
   uint8_t header_[kFrameHeaderBytes];
   uint8_t trailer_[kFrameTrailerBytes];
 };
