@@ -19,6 +19,7 @@ chronik_test(sdk_test
 chronik_alone(test/snapshot_sink_test.cc test/transport_test.cc test/wrapper_test.cc)
 
 chronik_test(sdk_log_ends_test SOURCES test/log_ends_test.cc LIBS chronik_sdk)
+chronik_test(sdk_helpers_test SOURCES test/system_authorities_test.cc test/varint_test.cc LIBS chronik_sdk)
 chronik_test(sdk_auth_test SOURCES test/auth_test.cc LIBS chronik_sdk)
 
 # The package. Its version is that of the interfaces, CHRONIK_SDK_VERSION in version.h.

@@ -5,9 +5,9 @@
 
 #include <algorithm>
 #include <cctype>
-#include <protozero/pbf_reader.hpp>
-#include <protozero/pbf_writer.hpp>
 #include <utility>
+
+#include "plugins/telemetry_otlp/protobuf_fields.h"
 
 namespace chronik_telemetry_otlp {
 namespace {
@@ -33,23 +33,13 @@ struct ResourceMetrics {
 
 template <class Visit>
 void ForEachField(std::string_view message, uint32_t field, Visit visit) {
-  protozero::pbf_reader reader(message.data(), message.size());
-  while (reader.next(field, protozero::pbf_wire_type::length_delimited)) {
-    const protozero::data_view content = reader.get_view();
-    visit(std::string_view(content.data(), content.size()));
-  }
+  while (const auto content = TakeField(message, field)) visit(*content);
 }
 
 std::string_view LastField(std::string_view message, uint32_t field) {
   std::string_view last;
   ForEachField(message, field, [&last](std::string_view content) { last = content; });
   return last;
-}
-
-std::string Field(uint32_t field, std::string_view content) {
-  std::string encoded;
-  protozero::pbf_writer(encoded).add_bytes(field, content.data(), content.size());
-  return encoded;
 }
 
 // Replaces each invalid byte with U+FFFD, because protobuf parsers reject the whole message otherwise.
@@ -105,20 +95,16 @@ std::string ExportRequest(sdk::ClientLabels labels, std::string_view otlp) {
       throw sdk::Error(CHR_E_INVALID, "the labelled push has more than " + std::to_string(kRequestBytesMax) + " bytes");
   };
   ResourceMetrics pending;
-  try {
-    ForEachField(otlp, kResourceMetrics, [&](std::string_view message) {
-      ResourceMetrics next = WithoutLabels(labels, message);
-      if (next.scopes.empty()) return;
-      // The Java client repeats its resource for each metric.
-      if (next.attributes == pending.attributes && next.schema_url == pending.schema_url) {
-        pending.scopes += next.scopes;
-      } else {
-        append(std::exchange(pending, std::move(next)));
-      }
-    });
-  } catch (const protozero::exception& error) {
-    throw sdk::Error(CHR_E_INVALID, std::string("the push is not protobuf: ") + error.what());
-  }
+  ForEachField(otlp, kResourceMetrics, [&](std::string_view message) {
+    ResourceMetrics next = WithoutLabels(labels, message);
+    if (next.scopes.empty()) return;
+    // The Java client repeats its resource for each metric.
+    if (next.attributes == pending.attributes && next.schema_url == pending.schema_url) {
+      pending.scopes += next.scopes;
+    } else {
+      append(std::exchange(pending, std::move(next)));
+    }
+  });
   append(pending);
   return request;
 }

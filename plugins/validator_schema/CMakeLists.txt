@@ -2,7 +2,7 @@
 cmake_minimum_required(VERSION 3.25)
 project(validator_schema VERSION 1.0.0 LANGUAGES C CXX)
 
-find_package(chronik-sdk 1.3 REQUIRED)
+find_package(chronik-sdk 1.4 REQUIRED)
 include(libraries.cmake)
 
 chronik_add_plugin(validator_schema argument.cc avro_schema.cc batch_check.cc json_documents.cc json_node.cc json_schema.cc

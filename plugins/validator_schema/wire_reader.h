@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
-#include <protozero/varint.hpp>
+#include <optional>
 #include <string_view>
+
+#include <chronik/sdk/varint.h>
 
 #include "walk.h"
 
@@ -23,16 +25,11 @@ class WireReader {
     return taken;
   }
   uint64_t Varint() {
-    try {
-      const char* at = rest_.data();
-      const uint64_t number = protozero::decode_varint(&at, at + rest_.size());
-      rest_.remove_prefix(at - rest_.data());
-      return number;
-    } catch (const protozero::exception&) {
-      walk_.Fail("is cut short, or has a malformed number");
-    }
+    const std::optional<uint64_t> number = chronik::sdk::TakeVarint(rest_);
+    if (!number) walk_.Fail("is cut short, or has a malformed number");
+    return *number;
   }
-  int64_t Zigzag() { return protozero::decode_zigzag64(Varint()); }
+  int64_t Zigzag() { return chronik::sdk::FromZigzag(Varint()); }
 
  private:
   std::string_view rest_;

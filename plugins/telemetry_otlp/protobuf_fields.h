@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads and writes the length-delimited fields of Protobuf messages. The plugin copies all others without decoding
+// them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace chronik_telemetry_otlp {
+
+// Removes the fields up to the next length-delimited one with this number from `message`, and returns its content.
+// Throws Error(CHR_E_INVALID) if the message is malformed.
+std::optional<std::string_view> TakeField(std::string_view& message, uint32_t field);
+
+// Returns the encoded field.
+std::string Field(uint32_t field, std::string_view content);
+
+}  // namespace chronik_telemetry_otlp
