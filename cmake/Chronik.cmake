@@ -95,6 +95,9 @@ if(CHRONIK_SANITIZE)
   set(CHRONIK_SLOWDOWN 5)
 endif()
 
+# The distribution's own Python comes first: its Kafka clients are installed for it, and PATH may lead to any other.
+find_program(CHRONIK_PYTHON python3 HINTS /usr/bin NO_CMAKE_PATH NO_CMAKE_ENVIRONMENT_PATH REQUIRED)
+
 set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
 # Boost 1.81, header-only: Debian also ships 1.74, so the version is pinned.

@@ -10,8 +10,7 @@
 if(NOT CHRONIK_TESTS)
   return()
 endif()
-# Debian's own interpreter: Debian's Kafka clients are installed for it.
-set(Python3_EXECUTABLE /usr/bin/python3)
+set(Python3_EXECUTABLE ${CHRONIK_PYTHON})
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_subdirectory(lint)
 if(TARGET chronik_raft_test_cluster)

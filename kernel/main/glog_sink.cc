@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <glog/logging.h>
 #include <json/writer.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <array>
@@ -40,7 +41,7 @@ std::string JsonLine(LogLevel level, std::string_view file, int line, std::strin
   time.insert(time.size() - 1, "." + std::to_string(1000 + now % 1000).substr(1));
   const std::string source = std::string(file.substr(file.rfind('/') + 1)) + ":" + std::to_string(line);
   return R"({"time":")" + time + R"(","level":")" + kLevels.at(static_cast<size_t>(level)) + R"(","thread":)" +
-         std::to_string(::gettid()) + R"(,"source":)" + quoted(source) + R"(,"message":)" + message + "}";
+         std::to_string(::syscall(SYS_gettid)) + R"(,"source":)" + quoted(source) + R"(,"message":)" + message + "}";
 }
 
 void WriteToGlog(LogLevel level, const char* file, int line, std::string_view text) {

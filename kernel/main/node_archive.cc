@@ -2,6 +2,7 @@
 // The snapshot sink of a node, and the restore from it.
 #include <poll.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -26,7 +27,7 @@ Status StartInBackground(Start start) {
   return std::async(
              std::launch::async,
              [&start] {
-               const auto self = static_cast<id_t>(::gettid());
+               const auto self = static_cast<id_t>(::syscall(SYS_gettid));
                static_cast<void>(::setpriority(PRIO_PROCESS, self, ::getpriority(PRIO_PROCESS, self) + kNiceness));
                return start();
              })

@@ -11,11 +11,23 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <vector>
 
 namespace chronik::main {
 namespace {
 
 constexpr size_t kScratchBytesMin = 512 << 10;  // with less, the broker may start and then refuse every record
+
+// closefrom() would need glibc 2.34, and the portable tree runs on 2.28.
+void CloseAllButStandardInput() {
+  std::vector<int> files = {STDOUT_FILENO, STDERR_FILENO};
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd", ignored))
+    files.push_back(std::stoi(entry.path().filename()));
+  for (const int file : files) {
+    if (file != STDIN_FILENO) ::close(file);
+  }
+}
 
 [[noreturn]] void DeleteWhenClosed(int pipe, const std::string& path) {
   // Test runners signal the whole process group, and wait for its output to close.
@@ -23,7 +35,7 @@ constexpr size_t kScratchBytesMin = 512 << 10;  // with less, the broker may sta
   ::prctl(PR_SET_NAME, "chronik-cleanup");
   for (const int signal : {SIGTERM, SIGINT, SIGHUP}) std::signal(signal, SIG_IGN);
   ::dup2(pipe, STDIN_FILENO);
-  ::closefrom(STDOUT_FILENO);
+  CloseAllButStandardInput();
   for (char byte = 0; ::read(STDIN_FILENO, &byte, 1) < 0 && errno == EINTR;) {
   }
   std::error_code ignored;
@@ -49,7 +61,10 @@ Result<std::string> ScratchDirectory::Create() {
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return failed(std::strerror(errno));
   lifeline_ = ends[1];
   child_ = ::fork();
-  if (child_ == 0) DeleteWhenClosed(ends[0], path);
+  if (child_ == 0) {
+    ::close(lifeline_);
+    DeleteWhenClosed(ends[0], path);
+  }
   ::close(ends[0]);
   if (child_ < 0) return failed(std::strerror(errno));
   return path;

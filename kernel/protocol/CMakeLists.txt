@@ -1,6 +1,4 @@
 # L1: the Kafka wire format - schemata, the generator that makes codecs of them, primitives, headers, error codes.
-# The distribution's own Python; what a version manager has put into PATH may be anything.
-find_program(CHRONIK_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH REQUIRED)
 file(GLOB schemata CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/schemata/*.json)
 set(generated ${CMAKE_CURRENT_BINARY_DIR}/generated)
 file(MAKE_DIRECTORY ${generated})

@@ -13,7 +13,8 @@ function(chronik_add_plugin name)
   add_library(${name} MODULE ${ARGN})
   set_target_properties(${name} PROPERTIES PREFIX "" SUFFIX ".so"
     C_VISIBILITY_PRESET hidden CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON POSITION_INDEPENDENT_CODE ON)
-  target_link_libraries(${name} PRIVATE chronik::sdk)
+  # Before glibc 2.34, threads are in a library of their own.
+  target_link_libraries(${name} PRIVATE chronik::sdk -pthread)
   # Unique symbols of g++ are merged over all plugins of a process, whatever their visibility; clang has none.
   target_compile_options(${name} PRIVATE $<$<AND:$<COMPILE_LANGUAGE:CXX>,$<CXX_COMPILER_ID:GNU>>:-fno-gnu-unique>)
   # What is missing shows when linking or loading, not in the first rare call; nothing of a static library is exported.

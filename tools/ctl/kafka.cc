@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/kafka.h"
 
+#include <openssl/x509.h>
+
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <vector>
+
+#include <chronik/sdk/system_authorities.h>
 
 #include "tools/client/token_source.h"
 #include "tools/ctl/kafka_cluster.h"
@@ -76,6 +80,9 @@ Client MakeClient(const Globals& globals, rd_kafka_type_t type, std::map<std::st
                   OnDelivery on_delivery) {
   config["bootstrap.servers"] = BootstrapServers(globals);
   config.merge(globals.client.Properties());
+  if (const char* authorities = sdk::SystemAuthoritiesInsteadOf(X509_get_default_cert_file());
+      authorities != nullptr && globals.client.tls())
+    config.try_emplace("ssl.ca.location", authorities);
   config["client.id"] = "chronikctl";
   config["log_level"] = "0";
   char error[512] = "";

@@ -9,6 +9,7 @@
 #include <string>
 
 #include <chronik/sdk/guard.h>
+#include <chronik/sdk/system_authorities.h>
 
 CHRONIK_SDK_BEGIN
 
@@ -37,6 +38,9 @@ class CurlTransfer {
     Set(CURLOPT_NOSIGNAL, 1L);
     Set(CURLOPT_ERRORBUFFER, error_.data());
     Set(CURLOPT_USERAGENT, "chronik");  // web application firewalls refuse requests without one
+    char* built_in = nullptr;
+    curl_easy_getinfo(get(), CURLINFO_CAINFO, &built_in);
+    if (const char* authorities = SystemAuthoritiesInsteadOf(built_in)) Set(CURLOPT_CAINFO, authorities);
   }
   CurlTransfer(const CurlTransfer&) = delete;
   CurlTransfer& operator=(const CurlTransfer&) = delete;
