@@ -105,6 +105,16 @@ class Launcher(unittest.TestCase):
             self.assertEqual((refused.returncode, os.listdir(folder)), (78, ["meta.properties"]))
             self.assertIn("Apache Kafka's data", refused.stderr)
 
+    def test_a_node_stays_with_its_data(self) -> None:
+        with tempfile.TemporaryDirectory() as own, tempfile.TemporaryDirectory() as named:
+            for node_in, expected in ((None, named), (own, own), (named, named)):
+                if node_in:
+                    pathlib.Path(node_in, "identity.json").touch()
+                printed = run("chronik-launch", "--default-data-dir", own, "--", "--trust-environment", "--print-config",
+                              env={"KAFKA_LOG_DIRS": named})
+                self.assertIn(f'data_dir = "{expected}"', printed.stdout, printed.stderr)
+                self.assertEqual("warning: log.dirs" in printed.stderr, expected == own)
+
     def test_chronikctl_prints_a_valid_configuration_and_a_plain_broker_warns(self) -> None:
         with tempfile.TemporaryDirectory() as folder:
             pathlib.Path(folder, "server.properties").write_text("listeners=PLAINTEXT://localhost:1\nlog.retention.hours=1\n")

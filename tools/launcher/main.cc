@@ -54,7 +54,23 @@ std::string ConfigFile(const from_kafka::Translation& translation) {
   throw std::system_error(errno, std::generic_category(), "cannot run " + program);
 }
 
-int Launch(const Options& options) {
+bool HoldsNode(const std::filesystem::path& directory) {
+  std::error_code ignored;
+  return !directory.empty() && std::filesystem::exists(directory / "identity.json", ignored);
+}
+
+// A node that ran before log.dirs was set, or translated, would otherwise start empty, and its topics would seem lost.
+void KeepExistingNode(Options& options, from_kafka::Translation& translation) {
+  if (!HoldsNode(options.default_data_dir) || translation.kafka_directories.empty() ||
+      HoldsNode(translation.kafka_directories.front()))
+    return;
+  options.flags.insert(options.flags.begin(), {"--data-dir", options.default_data_dir});
+  translation.findings.push_back(
+      {from_kafka::Outcome::kDiffers, "log.dirs",
+       "is not applied: this node's data is in " + from_kafka::Printable(options.default_data_dir)});
+}
+
+int Launch(Options options) {
   Result<from_kafka::Inputs> inputs = from_kafka::ReadInputs(options.properties);
   if (!inputs.ok()) {
     Say("error: " + inputs.error().message);
@@ -64,6 +80,7 @@ int Launch(const Options& options) {
   from_kafka::Translation translation = from_kafka::Translate(*inputs);
   if (!translation.has_broker_settings && !options.default_config.empty())
     BecomeBroker(options.default_config, options.flags);
+  KeepExistingNode(options, translation);
   for (const std::string& directory : translation.kafka_directories) {
     const auto marker = FindKafkaData(directory);
     if (!marker) continue;
