@@ -52,7 +52,6 @@ check_build_folder() { # folder, the MiB of a first build
   [[ -e $1/.ninja_log ]] || check_free_space "$1" "$2" "free some space, or move the clone"
   local cache=${CCACHE_DIR:-${XDG_CACHE_HOME:-${HOME:-}/.cache}/ccache}
   if ! mkdir -p "$cache" 2>/dev/null || [[ ! -w $cache ]]; then export CCACHE_DISABLE=1; fi
-  [[ -z ${CC:-}${CXX:-} ]] || echo "CC or CXX chooses the compiler of a new build folder. Tested are clang 19, the default, and g++ 12."
 }
 
 # Root leaves no files in another user's clone that this user cannot change.

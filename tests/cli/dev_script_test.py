@@ -29,6 +29,15 @@ add_test(NAME optional COMMAND echo skipped)
 set_tests_properties(optional PROPERTIES SKIP_REGULAR_EXPRESSION skipped)
 """
 NOBODY = 65534
+# Stands in for micromamba: notes its arguments, and makes an environment whose compiler is the system's.
+MICROMAMBA = """#!/bin/sh
+echo "$@" >>"$HOME/micromamba.log"
+[ ! -e "$HOME/offline" ] || exit 1
+mkdir -p "$5/bin"
+printf '#!/bin/sh\\nexec cc -DCOMPILER=30 "$@"\\n' >"$5/bin/clang"
+chmod +x "$5/bin/clang"
+touch "$5/bin/python3"
+"""
 
 
 class DevScript(unittest.TestCase):
@@ -37,8 +46,8 @@ class DevScript(unittest.TestCase):
         self.clone, self.system = self.root / "my clone", self.root / "system"
         for folder in (self.clone / "tools", self.system):
             folder.mkdir(parents=True)
-        for name in ("CMakePresets.json", "tools/dev", "tools/dev_environment.sh", "tools/refresh_build.py",
-                     "tools/count_tests.py"):
+        for name in ("CMakePresets.json", "tools/dev", "tools/dev_conda.sh", "tools/dev_environment.sh", "tools/dev_packaging.sh",
+                     "tools/conda-packages.txt", "tools/refresh_build.py", "tools/count_tests.py"):
             shutil.copy(SOURCE / name, self.clone / name)
         (self.clone / "tools/packages.txt").write_text("# [run]\n# [build]\n# [test]\n")
         (self.clone / "CMakeLists.txt").write_text(PROJECT.format(system=self.system, build=BUILD))
@@ -92,6 +101,37 @@ class DevScript(unittest.TestCase):
         self.clone = self.clone.rename(self.root / "a,b")
         self.assertIn("move the clone", self.dev("build", code=1))
         self.assertFalse((self.clone / "build").exists())
+
+    def path_without(self, *hidden):
+        """A PATH with all programs of this one but the hidden."""
+        folder = pathlib.Path(tempfile.mkdtemp(dir=self.root))
+        for directory in filter(os.path.isdir, os.get_exec_path()):
+            for program in pathlib.Path(directory).iterdir():
+                if program.name not in hidden and not (folder / program.name).is_symlink():
+                    (folder / program.name).symlink_to(program)
+        return folder
+
+    def test_another_system_takes_conda_forge_only_if_its_packages_will_not_do(self):
+        def built(*origin):
+            output = self.dev(*origin, "build", PATH=path)
+            return subprocess.call(self.clone / "build/release/probe"), "conda-forge" in output.strip().splitlines()[0]
+
+        path = self.path_without("dpkg-query", "micromamba", "mamba", "conda")
+        self.assertEqual(built(), (11, False))
+        (path / "kcat").unlink()
+        self.assertIn("install micromamba", self.dev("build", code=1, PATH=path).splitlines()[-1])
+
+        (path / "micromamba").write_text(MICROMAMBA)
+        (path / "micromamba").chmod(0o755)
+        (self.root / "offline").touch()
+        self.assertIn("could not install", self.dev("build", code=1, PATH=path))
+        (self.root / "offline").unlink()
+        for _ in range(2):
+            self.assertEqual(built(), (31, True))
+        calls = (self.root / "micromamba.log").read_text().splitlines()
+        self.assertEqual(len(calls), 2)
+        self.assertRegex(calls[1], r"--override-channels --channel conda-forge .* sysroot_linux-\w+=2.28 ")
+        self.assertEqual(built("--system"), (11, False))
 
     def test_a_build_folder_follows_system_upgrades_and_a_move(self):
         def built():

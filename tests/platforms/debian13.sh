@@ -5,23 +5,9 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
-[[ $EUID -eq 0 ]] || { echo "skipped: a Debian 13 root needs root" >&2; exit 77; }
-archive=$(tests/peers/install_debian_root.sh 13 trixie)
-root=$PWD/build/debian13
-if [[ ! -d $root/chronik ]]; then
-  mkdir -p "$root"
-  tar -xf "$archive" -C "$root"
-  cp /etc/hosts "$root/etc/"
-  git init -q "$root/chronik"
-fi
-git -C "$root/chronik" fetch -q "$PWD" HEAD
-git -C "$root/chronik" reset -q --hard FETCH_HEAD
+# shellcheck disable=SC1091
+. tests/platforms/in_root.sh
 
-# Some tests make user namespaces, which Linux refuses after a chroot but not after pivot_root.
-unshare --mount --propagation private bash -es "$root" "${1:-tools/dev run --once && tools/dev test}" <<'EOT'
-mount --bind "$1" "$1"
-for folder in dev proc sys; do mount --rbind "/$folder" "$1/$folder"; done
-pivot_root "$1" "$1/mnt"
-cd /chronik
-exec env -i HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin bash -c "$2" </dev/null
-EOT
+archive=$(tests/peers/install_debian_root.sh 13 trixie)
+prepare_root "$PWD/build/debian13" "$archive"
+run_in_root "$PWD/build/debian13" bash -c "${1:-tools/dev run --once && tools/dev test}"
