@@ -4,66 +4,23 @@
 Method: they are installed into a bare Debian 12 root, and the broker serves kcat in a network namespace of its own.
 """
 
-import os
-import pathlib
 import re
 import shlex
 import subprocess
-import tempfile
 import unittest
 
 import yaml
+from roots import bare_root, buildah_with_base, isolated, run, serve_from_image, work_folder
 
 from chronik_process import BUILD, CHRONIKD
 from peer_programs import SOURCE, program
-
-# serve EXPECTED COMMAND...: runs the broker, sends one record with kcat, and expects so many in all.
-SERVE = """
-ip link set lo up
-serve() {
-  local expected=$1
-  shift
-  "$@" &
-  local broker=$!
-  until kcat -b 127.0.0.1:9092 -L >/dev/null 2>&1; do kill -0 $broker; done
-  echo record | kcat -b 127.0.0.1:9092 -P -t kept
-  [ "$(kcat -b 127.0.0.1:9092 -C -t kept -e -q | wc -l)" = "$expected" ]
-  eval "${CHECK:-}"
-  pkill -TERM -x chronikd  # the only one in this PID namespace
-  wait $broker
-}
-"""
-
-
-def run(*command, **options):
-    result = subprocess.run(list(map(str, command)), capture_output=True, text=True, check=False, timeout=1200, **options)
-    assert result.returncode == 0, f"{command[:6]}: {result.returncode}\n{result.stdout[-3000:]}\n{result.stderr[-3000:]}"
-    return result.stdout
-
-
-def isolated(script, network=True):
-    """Runs bash in namespaces that end all its processes and mounts with it. chronikd would reject the tests' variables."""
-    env = {name: value for name, value in os.environ.items() if not name.startswith("CHRONIK_")}
-    return run("unshare", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child", *(["--net"] if network else []),
-               "bash", "-euxo", "pipefail", "-c", (SERVE if network else "") + script, env=env)
-
-
-def bare_root():
-    program("mmdebstrap")
-    made = subprocess.run([SOURCE / "tests/peers/install_debian_root.sh"], capture_output=True, text=True, check=False)
-    if made.returncode:
-        raise unittest.SkipTest(made.stderr.strip())
-    return made.stdout.strip()
 
 
 class Packages(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         program("dh")
-        if os.geteuid() != 0:
-            raise unittest.SkipTest("needs to be root")
-        cls.work = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="chronik-packages-")))
-        cls.work.chmod(0o755)
+        cls.work = work_folder(cls)
         cls.packages = cls.work / "packages"
         run(SOURCE / "packaging/build.sh", BUILD, cls.packages)
 
@@ -150,10 +107,7 @@ class Packages(unittest.TestCase):
             self.assertEqual(sorted(offered.split()), ["delete", "list", "set"], shell)
 
     def test_the_image_serves_as_any_user_on_a_read_only_root(self):
-        buildah = [program("buildah"), "--root", self.work / "images", "--runroot", self.work / "run", "--storage-driver", "vfs"]
-        base = run(*buildah, "from", "scratch").strip()
-        run(*buildah, "add", base, bare_root(), "/")
-        run(*buildah, "commit", "--rm", base, "base")
+        buildah = buildah_with_base(self.work)
         run(*buildah, "build", "--isolation", "chroot", "--pull-never", "--build-arg", "BASE=base", "-t", "chronik", "-f",
             self.packages / "Containerfile", self.packages)
         image = yaml.safe_load(run(*buildah, "inspect", "--type", "image", "chronik"))["OCIv1"]["config"]
@@ -161,13 +115,7 @@ class Packages(unittest.TestCase):
         version, commit = (image["Labels"][f"org.opencontainers.image.{label}"] for label in ("version", "revision"))
         self.assertEqual(run(CHRONIKD, "--version"), f"chronikd {version} (commit {commit})\n")
         self.assertTrue(list(self.packages.glob(f"chronik_{version}[+_]*.deb")))
-        root = run(*buildah, "mount", run(*buildah, "from", "--pull-never", "chronik").strip()).strip()
-        volume = self.work / "volume"
-        run("cp", "-a", f"{root}/var/lib/chronik", volume)  # as a runtime fills a new volume
-        isolated(f"""mount -o bind,ro {root} {root}; mount -t proc proc {root}/proc; mount --bind {volume} {root}/var/lib/chronik
-            as_anybody="chroot --userspec=54321:0 {root}"
-            CHECK="$as_anybody chronikctl cluster health" serve 1 $as_anybody {shlex.join(image["Entrypoint"])}
-            mount -t tmpfs tmpfs {root}/tmp; serve 1 $as_anybody {shlex.join(image["Entrypoint"])} --dev""")
+        serve_from_image(buildah, self.work)
 
 
 class Compose(unittest.TestCase):

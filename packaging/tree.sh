@@ -1,0 +1,45 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=bash
+# Sourced by build.sh and portable/build.sh, whose first arguments are a finished build and the output directory: installs the
+# build as a tree with bin, lib, include and share, and packs it.
+umask 022
+
+source=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+build=$(realpath "$1")
+mkdir -p "$2"
+out=$(realpath "$2")
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+python=$(sed -n 's/^CHRONIK_PYTHON:FILEPATH=//p' "$build/CMakeCache.txt")
+
+# The commit's time orders the packages of one version.
+read -r _ release _ revision < <("$build/bin/chronikd" --version | tr -d '()')
+version=$release
+if commit=$(TZ=UTC git -C "$source" log -1 --date=format-local:%Y%m%d%H%M%S --format='%ct %cd.g%h' "${revision%-dirty}" -- 2>/dev/null); then
+  export SOURCE_DATE_EPOCH=${commit% *}
+  version+=+${commit#* }
+fi
+
+install_tree() { # tree
+  local component
+  for component in broker sdk; do
+    cmake --install "$build" --prefix "$1" --component "$component" >/dev/null
+  done
+  "$python" -B "$source/packaging/manuals.py" "$1"
+  "$python" -B "$source/packaging/install_manual.py" "$1"
+  mkdir -p "$1/share/chronik-sdk/examples"
+  cp -r "$source"/sdk/examples/store_{c,rust} "$1/share/chronik-sdk/examples"
+  rm "$1"/share/chronik-sdk/examples/*/CMakeLists.txt  # they need the checkout; each README has the command
+}
+
+# The tree under one directory, which may be unpacked anywhere.
+make_tarball() { # tree
+  local name
+  name=chronik-$version-linux-$(uname -m)
+  mv "$1" "$work/$name"
+  cp -r "$source/LICENSE" "$source/packaging/systemd" "$work/$name"
+  tar -C "$work" --owner=0 --group=0 --mode=go-w --sort=name -czf "$out/$name.tar.gz" "$name"
+}
+
+# Runs a talkative command, and shows its output only if it fails.
+quietly() { "$@" >"$work/log" 2>&1 || { cat "$work/log" >&2; return 1; }; }
