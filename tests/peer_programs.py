@@ -15,7 +15,7 @@ from chronik_process import STALL_SECONDS, wait_until
 SOURCE = pathlib.Path(__file__).parents[1]
 CONDA_PACKAGES = {"etcd": "etcd=3.4", "consul": "consul", "helm": "kubernetes-helm", "kube-apiserver": "kubernetes-server",
                   "kube-controller-manager": "kubernetes-server", "kubectl": "kubernetes-client",
-                  "minio": "minio-server", "postgres": "postgresql=17", "rclone": "rclone"}
+                  "minio": "minio-server", "postgres": "postgresql=17", "rclone": "rclone", "actionlint": "actionlint"}
 
 
 def program(name):

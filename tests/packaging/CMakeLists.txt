@@ -3,3 +3,7 @@ foreach(file IN ITEMS helm_test.py helm_upgrade_test.py helm_values_test.py moni
   get_filename_component(name ${file} NAME_WE)
   chronik_python_test(${name} FILE ${file} TIMEOUT 2400 LABEL packaging CONFIGURATION packaging)
 endforeach()
+# These two build the product again.
+foreach(name IN ITEMS portable_test release_test)
+  chronik_python_test(packaging_${name} FILE ${name}.py TIMEOUT 7200 LABEL packaging CONFIGURATION packaging BUSY)
+endforeach()
