@@ -66,17 +66,31 @@ DEPLOYMENT = [
     *section("deployment", "DNS discovery"),
     *section("deployment", "etcd and Consul"),
 ]
-LOCKING = section("security", "From open to locked")
+CERTIFY, START_SECURED, ADD_USERS, ADD_PROFILES, LOG_IN = section("security", "Secure a new cluster")
+NEW_SECURITY = [
+    CERTIFY,
+    *on(ALL, CONFIGURE, START_SECURED),
+    "for step in await_ready await_healthy; do for n in 1 2 3; do $step $n; done; done",
+    ADD_USERS,
+    ADD_PROFILES,
+    # A node knows the users once it has the ACLs, which were created after them.
+    "for n in 1 2 3; do until ctl $n acl list | grep User:shop; do sleep 1; done; done",
+    LOG_IN,
+    "if ctl 2 --profile shop topic create other; then echo 'it needs no ACL'; exit 1; fi",
+]
+ADD_LISTENER, TRY_LOGIN, PREFER_TLS, ENFORCE, LIST_TOPICS = section("security", "Secure a running cluster")
 SECURITY = [
     *CLUSTER,
     "start_writing 127.0.0.1:9092,127.0.0.2:9092,127.0.0.3:9092 orders 0",
-    LOCKING[0],
-    *on(ALL, LOCKING[1], *RESTART),
-    *LOCKING[2:4],
+    CERTIFY,
+    *on(ALL, ADD_LISTENER, *RESTART),
+    ADD_USERS,
+    ADD_PROFILES,
+    TRY_LOGIN,
     "stop_writing; start_writing 127.0.0.1:9093,127.0.0.2:9093,127.0.0.3:9093 orders 1 ~/.config/chronik/shop.properties",
-    *on(ALL, LOCKING[4], *RESTART),
-    *on(ALL, LOCKING[5], *RESTART),
-    LOCKING[6],
+    *on(ALL, PREFER_TLS, *RESTART),
+    *on(ALL, ENFORCE, *RESTART),
+    LIST_TOPICS,
     "stop_writing",
     "if curl -s 127.0.0.1:9092; [ $? != 7 ]; then echo 'the plain port is open'; exit 1; fi",
     "if ctl 2 --profile shop topic create other; then echo 'it needs no ACL'; exit 1; fi",
@@ -243,6 +257,7 @@ client.create_topics([NewTopic("audit", 1, replica_assignment=[[1, 2]])], operat
 PROCEDURES = [
     Procedure("deployment", DEPLOYMENT),
     Procedure("security", SECURITY),
+    Procedure("new_security", NEW_SECURITY),
     Procedure("operations", OPERATIONS),
     Procedure("balancing", BALANCING),
     Procedure("archive", ARCHIVE),
