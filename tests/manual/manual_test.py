@@ -109,7 +109,7 @@ OPERATIONS = [
     "stop_node 4",
     """holds 1 '[m["id"] for m in c["members"]] == [1, 2, 3]'""",
     *section("operations", "Consumer groups"),
-    *section("operations", "Upgrade"),
+    *section("operations", "Rolling upgrade"),
     "await_healthy 1; expect_records 1 orders 1000",
 ]
 BALANCING = [*CLUSTER, *(block for block in BLOCKS if block.page == "balancing"), "expect_records 1 orders 1000"]
@@ -178,7 +178,7 @@ ALONE = [
     "await_tiered $BASE/1/data 1001",
     *section("operations", "Check the cluster"),
     *section("operations", "Consumer groups"),
-    *section("operations", "Upgrade"),
+    *section("operations", "Rolling upgrade"),
     *section("recovery", "Full disk"),
     "if has tier; then await_archived orders 1000",
     *section("archive", "When the sink fails"),
