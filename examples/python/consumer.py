@@ -20,6 +20,7 @@ with contextlib.closing(consumer), contextlib.suppress(KeyboardInterrupt):
         if record.error():
             print(record.error(), file=sys.stderr)
             continue
-        print(f"billing {record.key().decode()} for {record.value().decode()}", flush=True)
+        customer, item = record.key() or b"a guest", record.value() or b"nothing"  # a key or a value may be null
+        print(f"billing {customer.decode()} for {item.decode()}", flush=True)
         consumer.store_offsets(record)
         remaining -= 1
