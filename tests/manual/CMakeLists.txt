@@ -3,6 +3,7 @@
 if(TARGET chronikctl AND TARGET transport_tcp AND TARGET discovery_dns AND NOT CHRONIK_SANITIZE STREQUAL "thread")
   chronik_python_test(manual_test FILE manual_test.py TIMEOUT 900 LABEL cluster TESTS Manual)
   chronik_python_test(manual_layouts_test FILE manual_test.py TIMEOUT 3600 LABEL faults CONFIGURATION faults TESTS OtherLayouts)
+  chronik_python_test(developer_pages_test FILE developer_pages_test.py TIMEOUT 900 LABEL cluster)
   chronik_python_test(tutorial_test FILE tutorial_test.py TIMEOUT 900 LABEL cluster TESTS DebianClient)
   chronik_python_test(interop_tutorial_test FILE tutorial_test.py TIMEOUT 900 LABEL interop CONFIGURATION interop TESTS CurrentClients)
 endif()
