@@ -1,6 +1,6 @@
 # Three nodes on one machine, at 127.0.0.1:9092 to 9094, with their status pages at the ports 9644 to 9646.
 #   docker compose -f packaging/container/compose.yaml up
-# For clients in other containers, set HOST_IP to a private address of this machine.
+# Clients in containers of this network connect to chronik-1:29092. For other machines, set HOST_IP to a private address of this one.
 name: chronik
 
 x-node: &node
@@ -28,6 +28,7 @@ services:
       <<: *cluster
       CHRONIK_NODE_ID: "1"
       CHRONIK_BROKER_ADVERTISED_LISTENER: ${HOST_IP:-127.0.0.1}:9092
+      CHRONIK_BROKER_LISTENERS: INSIDE@0.0.0.0:29092;protocol=plaintext;advertised=chronik-1:29092
     ports: ["${HOST_IP:-127.0.0.1}:9092:9092", "127.0.0.1:9644:9644"]
     volumes: ["data-1:/var/lib/chronik"]
   chronik-2:
@@ -36,6 +37,7 @@ services:
       <<: *cluster
       CHRONIK_NODE_ID: "2"
       CHRONIK_BROKER_ADVERTISED_LISTENER: ${HOST_IP:-127.0.0.1}:9093
+      CHRONIK_BROKER_LISTENERS: INSIDE@0.0.0.0:29092;protocol=plaintext;advertised=chronik-2:29092
     ports: ["${HOST_IP:-127.0.0.1}:9093:9092", "127.0.0.1:9645:9644"]
     volumes: ["data-2:/var/lib/chronik"]
   chronik-3:
@@ -44,6 +46,7 @@ services:
       <<: *cluster
       CHRONIK_NODE_ID: "3"
       CHRONIK_BROKER_ADVERTISED_LISTENER: ${HOST_IP:-127.0.0.1}:9094
+      CHRONIK_BROKER_LISTENERS: INSIDE@0.0.0.0:29092;protocol=plaintext;advertised=chronik-3:29092
     ports: ["${HOST_IP:-127.0.0.1}:9094:9092", "127.0.0.1:9646:9644"]
     volumes: ["data-3:/var/lib/chronik"]
 

@@ -39,16 +39,14 @@ inside() {{ env -i {chroot} --userspec=65534:65534 {root} "$@"; }}
 tls="-b 127.0.0.1:9093 -X security.protocol=ssl -X ssl.ca.location={root}/files/ca.pem"
 inside /opt/bin/chronikd --config /files/chronik.toml &
 until kcat $tls -L >/dev/null 2>&1; do kill -0 $!; done
-inside /opt/bin/chronikctl --data-dir /tmp/data topic create numbers \\
-  --topic-config validator=schemas --topic-config validator.argument=value=file:number
+remote="inside /opt/bin/chronikctl --bootstrap 127.0.0.1:9093 --client-config /files/client.properties"
+if $remote topic list; then exit 1; fi
+install -D -m 644 {root}/files/ca.pem {root}/{authorities}
+$remote topic create numbers --topic-config validator=schemas --topic-config validator.argument=value=file:number
 echo 7 | kcat $tls -P -t numbers
 if echo '"seven"' | kcat $tls -P -t numbers; then exit 1; fi
 [ "$(kcat $tls -C -t numbers -e -q)" = 7 ]
-remote="inside /opt/bin/chronikctl --bootstrap 127.0.0.1:9093 --client-config /files/client.properties"
-if $remote consume numbers; then exit 1; fi
-install -D -m 644 {root}/files/ca.pem {root}/{authorities}
 [ "$($remote consume numbers)" = 7 ]
-$remote cluster members
 pkill -TERM -x chronikd
 wait $!
 """

@@ -113,7 +113,7 @@ class Recipes(unittest.TestCase):
             wait_until(lambda: re.search("(?s)invoices.*777", screen()), 60, "the topic and its records")
 
     def test_the_fixtures(self):
-        for name, heading in (("test_orders.py", "pytest"), ("OrdersTest.java", "JUnit")):
+        for name, heading in (("test_orders.py", "pytest without the wheel"), ("OrdersTest.java", "JUnit")):
             (self.root / name).write_text(blocks("application-tests", heading)[0])
         self.assertIn("1 passed", self.shell("pytest test_orders.py"))
         self.env["CLASSPATH"] = f".:{SOURCE}/build/peers/kafka-suite/lib/*"

@@ -49,6 +49,8 @@ def check(root: pathlib.Path) -> Iterator[str]:
                 for word in re.findall(r'"(\w+)"', (root / path).read_text())}
     for rules in root.glob("packaging/**/*.yml"):
         literals |= set(re.findall(r"record: (\w+)", rules.read_text()))
+    for plugin in root.glob("packaging/**/pytest_plugin.py"):  # a fixture's name looks like a metric's
+        literals |= set(re.findall(r"(?m)^def (\w+)", plugin.read_text()))
     for page in [root / "README.md", *sorted(root.glob("docs/*.md"))]:
         for number, line in enumerate(page.read_text().splitlines(), 1):
             for name in unknown_names(line, keys, commands, literals):
