@@ -2,9 +2,8 @@
 // Goal: a Fetch waits exactly as long as it was told to, gives what was asked for and never less than it can (KIP-74),
 // and says what is wrong with an offset or an epoch. Method: requests against a broker on a virtual clock, so that "not
 // earlier" and "at once" can be seen; a store that holds its completions where it matters.
-#include <malloc.h>
-
 #include "kernel/api/test_api.h"
+#include "kernel/base/test_heap.h"
 
 namespace chronik::api {
 namespace {
@@ -145,10 +144,10 @@ TEST_F(FetchTest, AWaitCostsLittleMemoryForEachPartition) {
   FetchRequest request = FetchFrom(topic, 0, 0, 60000);
   for (int32_t p = 1; p < kPartitions; ++p) AddFetch(request, topic, p, 0);
   Reply(FetchFrom(topic, 0, 0), kFetchVersion);
-  const size_t before = ::mallinfo2().uordblks;
+  const size_t before = HeapStatistics().uordblks;
   std::vector<Asked<FetchResponse>> fetches;
   for (size_t i = 0; i < kFetches; ++i) fetches.push_back(Ask(request, kFetchVersion));
-  EXPECT_LT(::mallinfo2().uordblks, before + kFetches * kPartitions * kBytesPerPartition);
+  EXPECT_LT(HeapStatistics().uordblks, before + kFetches * kPartitions * kBytesPerPartition);
   Produce(topic, kPartitions - 1, Batch({"a"}));
   for (const auto& fetch : fetches) {
     ASSERT_TRUE(fetch.answered());

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: what a Produce request gets back: offsets for what was stored, the right error for what was not, once each for
 // an idempotent producer's batches. Method: requests against a broker; held and failing stores where it matters.
-#include <malloc.h>
-
 #include "kernel/api/test_api.h"
+#include "kernel/base/test_heap.h"
 
 namespace chronik::api {
 namespace {
@@ -166,7 +165,7 @@ TEST_F(ProduceTest, ABatchThatIsKeptDoesNotKeepTheOthersOfItsRequest) {
   constexpr size_t kOtherBytes = 100'000;
   constexpr size_t kRequests = 100;
   const auto allocated = [] {
-    const auto info = ::mallinfo2();
+    const auto info = HeapStatistics();
     return info.uordblks + info.hblkhd;
   };
   for (const size_t others : {1U, 10U, 100U}) {

@@ -2,11 +2,11 @@
 // Goal: the tail cache serves what it holds, never what was replaced, and gives up the oldest unpinned entries first.
 // Method: plain entries, a budget of a few of them.
 #include <gtest/gtest.h>
-#include <malloc.h>
 
 #include <ctime>
 #include <optional>
 
+#include "kernel/base/test_heap.h"
 #include "kernel/log/tail_cache.h"
 
 namespace chronik::log {
@@ -120,12 +120,12 @@ TEST(TailCache, ClosingALogCostsNothingForTheEntriesOfOthers) {
 // (A sanitizer has an allocator of its own: then this sees nothing.)
 TEST(TailCache, NothingIsLeftOfManyLogsThatWereClosed) {
   TailCache cache(uint64_t{1} << 40);
-  const size_t before = ::mallinfo2().uordblks;
+  const size_t before = HeapStatistics().uordblks;
   for (int i = 0; i < 100'000; ++i) {
     CachedTail tail(cache);
     tail.Append(Noop(1));
   }
-  EXPECT_LT(::mallinfo2().uordblks, before + 100'000);
+  EXPECT_LT(HeapStatistics().uordblks, before + 100'000);
 }
 
 // Else the rows of the first would lead to the second, where it got the same memory.

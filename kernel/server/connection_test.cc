@@ -5,12 +5,12 @@
 #include <sys/resource.h>
 
 #include <gmock/gmock.h>
-#include <malloc.h>
 #include <poll.h>
 
 #include <atomic>
 #include <thread>
 
+#include "kernel/base/test_heap.h"
 #include "kernel/server/test_server.h"
 
 namespace chronik::server {
@@ -70,12 +70,12 @@ TEST_F(ConnectionTest, ASmallRequestThatIsKeptCostsItsOwnBytesAndNotAWholeBlock)
   Start(limits);
   const Client client(port_);
   const std::string text(200, 'x');
-  const size_t before = ::mallinfo2().uordblks;
+  const size_t before = HeapStatistics().uordblks;
   for (size_t i = 1; i <= kRequests; ++i) {
     ASSERT_TRUE(client.Ask(text));
     ASSERT_TRUE(requests_.Came(i));  // so that each is read by itself
   }
-  EXPECT_LT(::mallinfo2().uordblks - before, kRequests * 2048);
+  EXPECT_LT(HeapStatistics().uordblks - before, kRequests * 2048);
   for (size_t i = 0; i < kRequests; ++i) Answer(i, "-");
 }
 
@@ -93,12 +93,12 @@ TEST_F(ConnectionTest, AKeptRequestOfAnySizeCostsLittleMoreThanItsBytes) {
       ASSERT_TRUE(client.Ask(text));
       ASSERT_TRUE(requests_.Came(first + i));
     }
-    const size_t while_kept = ::mallinfo2().uordblks;
+    const size_t while_kept = HeapStatistics().uordblks;
     for (size_t i = 0; i < kRequests; ++i) {
       Answer(first + i, "-");
       ASSERT_EQ(client.Read(), "-");
     }
-    EXPECT_LT(while_kept, ::mallinfo2().uordblks + kRequests * (size + size / 7 + 1024)) << size;
+    EXPECT_LT(while_kept, HeapStatistics().uordblks + kRequests * (size + size / 7 + 1024)) << size;
   }
 }
 
