@@ -40,8 +40,9 @@ def is_elf(path: pathlib.Path) -> bool:
         return file.read(4) == b"\x7fELF"
 
 
-def libraries_of(binaries: list[pathlib.Path]) -> list[pathlib.Path]:
-    found = dict(re.findall(r"(?m)^\t(\S+) => (.*?)(?: \(0x\w+\))?$", output("ldd", *binaries)))
+def libraries_of(binaries: list[pathlib.Path], search_path: str) -> list[pathlib.Path]:
+    listed = output("env", f"LD_LIBRARY_PATH={search_path}", "ldd", *binaries)
+    found = dict(re.findall(r"(?m)^\t(\S+) => (.*?)(?: \(0x\w+\))?$", listed))
     if missing := [name for name, path in found.items() if path == "not found"]:
         sys.exit(f"these libraries are missing: {' '.join(missing)}")
     return sorted(pathlib.Path(os.path.normpath(path)) for name, path in found.items() if not GLIBC.fullmatch(name))
@@ -112,7 +113,7 @@ def main() -> None:
     tree: pathlib.Path = options.tree
     programs = sorted(filter(is_elf, (tree / "bin").iterdir()))
     plugins = sorted(tree.glob("lib/chronik/plugins/*.so"))
-    libraries = libraries_of(programs + plugins)
+    libraries = libraries_of(programs + plugins, f"{options.conda}/lib" if options.conda else "")
     packages = conda_packages(libraries, options.conda.resolve()) if options.conda else debian_packages(libraries)
     list_licenses(packages, tree / LICENSES)
 
@@ -123,7 +124,6 @@ def main() -> None:
         for copy in copies:
             replace_prefix(copy, options.conda)
     # Unlike RUNPATH, a program's RPATH also applies to its plugins and libraries.
-    output("patchelf", "--remove-rpath", *programs, *plugins)
     output("patchelf", "--force-rpath", "--set-rpath", f"$ORIGIN/../{RUNTIME}", *programs)
 
     if options.glibc:

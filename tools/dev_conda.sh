@@ -83,7 +83,7 @@ enter_conda_environment() { # reason
   create_conda_environment build
   unset CONDA_PREFIX PKG_CONFIG_PATH CPPFLAGS CPATH LIBRARY_PATH
   export PATH=$prefix/bin:$PATH CC=$prefix/bin/clang CXX=$prefix/bin/clang++
-  export CFLAGS="-isystem $prefix/include" CXXFLAGS="-isystem $prefix/include" LDFLAGS="-L$prefix/lib -Wl,-rpath,$prefix/lib"
+  export CFLAGS="-isystem $prefix/include" CXXFLAGS="-isystem $prefix/include" LDFLAGS=-L$prefix/lib
   export CMAKE_PREFIX_PATH=$prefix PKG_CONFIG_LIBDIR=$prefix/lib/pkgconfig:$prefix/share/pkgconfig
   CONDA_ENVIRONMENT=$prefix
 }
@@ -95,6 +95,8 @@ options_for_packages() {
   [[ ${configured#*=} == "$CONDA_ENVIRONMENT" ]] || echo --fresh
   if [[ -n $CONDA_ENVIRONMENT ]]; then
     printf '%s\n' "-DCHRONIK_PYTHON:FILEPATH=$CONDA_ENVIRONMENT/bin/python3" "-DCMAKE_IGNORE_PREFIX_PATH=/;/usr;/usr/local"
+    # A plugin may have no search path of its own. A program's RPATH, unlike a RUNPATH, applies to its plugins too.
+    echo "-DCMAKE_EXE_LINKER_FLAGS=$LDFLAGS -Wl,--disable-new-dtags,-rpath,$CONDA_ENVIRONMENT/lib"
   elif [[ -n ${CONDA_PREFIX:-} ]] && command -v dpkg-query >/dev/null; then
     # CMake would mix the libraries of the user's active conda environment with Debian's.
     echo "-DCMAKE_IGNORE_PREFIX_PATH=$CONDA_PREFIX"

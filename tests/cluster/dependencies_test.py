@@ -9,6 +9,7 @@ import contextlib
 import http.server
 import json
 import re
+import select
 import signal
 import socket
 import sys
@@ -111,10 +112,26 @@ class DependentCluster(SteadyCluster):
 
     @contextlib.contextmanager
     def crowded(self):
-        with contextlib.ExitStack() as stack:
-            for _ in range(CONNECTIONS_MAX):
-                stack.enter_context(socket.create_connection((self.victim.host, self.victim.port)))
+        """Takes all places for connections, also one that a client gives up later."""
+        held, done = [], threading.Event()
+
+        def replace_the_refused():
+            while not done.wait(0.2):
+                for refused in select.select(held, [], [], 0)[0]:
+                    held.remove(refused)
+                    refused.close()
+                while len(held) < CONNECTIONS_MAX:
+                    held.append(socket.create_connection((self.victim.host, self.victim.port)))
+
+        thread = threading.Thread(target=replace_the_refused)
+        thread.start()
+        try:
             yield
+        finally:
+            done.set()
+            thread.join()
+            for connection in held:
+                connection.close()
 
     @contextlib.contextmanager
     def frozen(self):

@@ -12,6 +12,7 @@ import pathlib
 import re
 import shutil
 import subprocess
+import sys
 import tomllib
 import unittest
 
@@ -92,7 +93,7 @@ class Detection(unittest.TestCase):
                "  def test_b(self): pass\nunittest.main()")
 
     def test_only_the_listed_failure_is_explained(self):
-        result = subprocess.run(["/usr/bin/python3", "-c", self.PROGRAM], capture_output=True, text=True, check=False)
+        result = subprocess.run([sys.executable, "-c", self.PROGRAM], capture_output=True, text=True, check=False)
         failures = failures_in("p", result.returncode, result.stderr)
         for test, text, problems in (("p.test_a", "exit code 2", 0), ("p.test_a", "exit code 3", 2), ("p.test_b", "", 2)):
             self.assertEqual(len(list(unexplained(failures, [{"test": test, "fails_with": text}]))), problems)

@@ -15,6 +15,7 @@ SUITE = pathlib.Path("/usr/share/json-schema-test-suite")
 
 
 class JsonSchema(SchemaCase):
+    @unittest.skipUnless(SUITE.exists(), "json-schema-test-suite is not installed")
     def test_suite(self):
         remotes = {f"http://localhost:1234/{path.relative_to(SUITE / 'remotes')}": path
                    for path in SUITE.glob("remotes/**/*.json")}

@@ -43,6 +43,8 @@ class Guide(unittest.TestCase):
         return subprocess.run(["bash", "-c", self.script()], env=env, capture_output=True, text=True, timeout=550,
                               stdin=subprocess.DEVNULL)
 
+    @unittest.skipUnless(all(shutil.which(name, path="/usr/bin") for name in ("cmake", "g++", "curl", "kcat")),
+                         "the guide uses the system's cmake, g++, curl and kcat")
     def test_the_guide_runs_as_it_stands_and_the_build_knows_nothing_of_the_source_tree(self):
         result = self.run_guide()
         output = result.stdout + result.stderr
