@@ -76,6 +76,17 @@ struct Server::Impl {
     }
   }
 
+  boost::system::error_code OpenPort(const tcp::endpoint& endpoint, std::shared_ptr<const Listener> listener) {
+    boost::system::error_code error;
+    tcp::acceptor acceptor(accepting->io());
+    acceptor.open(endpoint.protocol(), error);
+    if (!error) acceptor.set_option(tcp::acceptor::reuse_address(true), error);
+    if (!error) acceptor.bind(endpoint, error);
+    if (!error) acceptor.listen(tcp::acceptor::max_listen_connections, error);
+    if (!error) ports.push_back({std::move(acceptor), std::move(listener), {endpoint.address(), 0}});
+    return error;
+  }
+
   void AcceptNext(Port& port) {
     ShardState& target = *state->shards[next_shard++ % state->shards.size()];
     port.acceptor.async_accept(target.shard->io(),
@@ -159,20 +170,24 @@ Result<uint16_t> Server::Listen(const std::string& host, uint16_t port, Listener
   if (endpoint.address().is_loopback() && host != "localhost" && host != endpoint.address().to_string())
     CHRONIK_LOG(kWarn) << where << " resolves to " << endpoint.address().to_string()
                        << ", which no other machine can reach; see /etc/hosts";
-  tcp::acceptor acceptor(impl_->accepting->io());
-  acceptor.open(endpoint.protocol(), error);
-  if (!error) acceptor.set_option(tcp::acceptor::reuse_address(true), error);
-  if (!error) acceptor.bind(endpoint, error);
-  if (!error) acceptor.listen(tcp::acceptor::max_listen_connections, error);
-  if (error) {
+  const auto shared = std::make_shared<const Listener>(std::move(listener));
+  if (error = impl_->OpenPort(endpoint, shared); error) {
     return Error{StartErrorOf(error.value()),
                  "cannot listen on " + where + ": " + error.message() +
                      (error == asio::error::address_in_use ? "; another program has this port" : "")};
   }
-  if (listener.tls && impl_->handshake_threads.empty()) impl_->StartHandshakeThreads();
-  impl_->ports.push_back(
-      {std::move(acceptor), std::make_shared<const Listener>(std::move(listener)), {endpoint.address(), 0}});
-  return impl_->ports.back().acceptor.local_endpoint().port();
+  if (shared->tls && impl_->handshake_threads.empty()) impl_->StartHandshakeThreads();
+  const uint16_t bound = impl_->ports.back().acceptor.local_endpoint().port();
+
+  // Linux prefers the IPv6 address of a name such as localhost, but Java's clients try only its IPv4 address.
+  const auto v4 =
+      std::find_if(found.begin(), found.end(), [](const auto& entry) { return entry.endpoint().address().is_v4(); });
+  if (endpoint.address().is_v6() && v4 != found.end()) {
+    const tcp::endpoint second(v4->endpoint().address(), bound);
+    if (error = impl_->OpenPort(second, shared); error)
+      CHRONIK_LOG(kWarn) << where << " serves only IPv6: cannot listen on " << second << ": " << error.message();
+  }
+  return bound;
 }
 
 void Server::Accept(Dispatcher& dispatcher) {
