@@ -1,6 +1,7 @@
 # Three nodes on one machine, at 127.0.0.1:9092 to 9094, with their status pages at the ports 9644 to 9646.
 #   docker compose -f packaging/container/compose.yaml up
-# Clients in containers of this network connect to chronik-1:29092. For other machines, set HOST_IP to a private address of this one.
+# Clients in containers of this network connect to chronik-1:29092, and so does chronikctl, with --bootstrap.
+# For other machines, set HOST_IP to a private address of this one.
 name: chronik
 
 x-node: &node

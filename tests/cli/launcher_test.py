@@ -5,6 +5,7 @@ import contextlib
 import json
 import os
 import pathlib
+import socket
 import subprocess
 import tempfile
 import unittest
@@ -60,6 +61,10 @@ class Launcher(unittest.TestCase):
             for _ in range(2):
                 self.output(*topics, "--create", "--if-not-exists", "--topic", "a", "--config", "retention.ms=5")
             self.assertEqual(self.output(*topics, "--list"), "a\n")
+            self.output("chronikctl", "--bootstrap", broker.address, "group", "reset-offsets", "g", "--topic", "a", "--to", "0",
+                        "--execute")
+            self.assertIn("__consumer_offsets", self.output(*topics, "--list"))
+            self.assertEqual(self.output(*topics, "--list", "--exclude-internal"), "a\n")
             self.assertIn("Topic: a\tPartitionCount: 2\tReplicationFactor: 1\tConfigs: retention.ms=5\n\tTopic: a\t",
                           self.output(*topics, "--describe"))
             self.assertNotEqual(run(*topics, "--describe", "--topic", "b").returncode, 0)
@@ -104,6 +109,20 @@ class Launcher(unittest.TestCase):
             refused = run("chronik-launch", "--default-data-dir", folder, env={"KAFKA_LISTENERS": "PLAINTEXT://127.0.0.1:1"})
             self.assertEqual((refused.returncode, os.listdir(folder)), (78, ["meta.properties"]))
             self.assertIn("Apache Kafka's data", refused.stderr)
+
+    def test_a_name_with_both_families_serves_ipv4_too(self) -> None:
+        with tempfile.NamedTemporaryFile("w") as hosts:
+            hosts.write("::1 localhost\n127.0.0.1 localhost\n")  # as in a container
+            hosts.flush()
+            prefix = ["unshare", "-Urm", "sh", "-c", f'mount --bind {hosts.name} /etc/hosts && exec "$@"', "sh"]
+            if not run(*prefix, "getent", "ahosts", "localhost").stdout.startswith("::1"):
+                self.skipTest("needs user namespaces and IPv6")
+            command = [*prefix, BUILD / "bin/chronikd", "--dev", "--listen", f"localhost:{(port := free_ports(1)[0])}"]
+            broker = self.enterContext(subprocess.Popen(command, env=CLEAN, stdout=subprocess.PIPE, text=True))
+            self.addCleanup(broker.terminate)
+            self.assertTrue(broker.stdout.readline())
+            for address in ("127.0.0.1", "::1"):
+                socket.create_connection((address, port)).close()
 
     def test_a_node_stays_with_its_data(self) -> None:
         with tempfile.TemporaryDirectory() as own, tempfile.TemporaryDirectory() as named:

@@ -82,4 +82,8 @@ def serve_from_image(buildah, work, image="chronik"):
         CHECK="$as_anybody chronikctl cluster health" serve 1 $as_anybody {entry}
         KAFKA_LISTENERS=PLAINTEXT://127.0.0.1:9092 CHECK="$as_anybody kafka-topics --bootstrap-server 127.0.0.1:9092 --list" \\
           serve 2 $as_anybody {entry}
-        mount -t tmpfs tmpfs {root}/tmp; serve 1 $as_anybody {entry} --dev""")
+        mount -t tmpfs tmpfs {root}/tmp; serve 1 $as_anybody {entry} --dev
+        mount -t tmpfs -o mode=770 tmpfs {root}/var/lib/chronik
+        KAFKA_LISTENERS=PLAINTEXT://127.0.0.1:9092 KAFKA_LOG_DIRS=/tmp/kafka CHECK="$as_anybody chronikctl cluster health" \\
+          serve 1 $as_anybody {entry}
+        serve 1 $as_anybody {entry}""")

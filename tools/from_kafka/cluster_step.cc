@@ -92,6 +92,8 @@ void TranslateReplication(Draft& draft, size_t nodes) {
   const int64_t replicas = std::max(wanted, in_sync);
   draft.values["cluster.min_insync_replicas"] = in_sync;
   draft.values["cluster.replication_factor"] = replicas;
+  // Two replicas tolerate a failure in Kafka, so applications that ask for two rely on that.
+  if (nodes >= 3) draft.values["cluster.raise_two_replicas"] = true;
   const Setting* const cause =
       draft.settings.Find(replicas > wanted ? "min.insync.replicas" : "default.replication.factor");
   if (replicas == 1) return;
@@ -102,7 +104,9 @@ void TranslateReplication(Draft& draft, size_t nodes) {
   if (replicas > wanted)
     draft.Note(Outcome::kDiffers, cause, "raises cluster.replication_factor to " + std::to_string(replicas));
   if (replicas == 2)
-    draft.Note(Outcome::kDiffers, cause, "two replicas tolerate no failure here; see cluster.raise_two_replicas");
+    draft.Note(Outcome::kDiffers, cause,
+               nodes >= 3 ? "topics get three replicas, because two tolerate no failure here"
+                          : "two replicas tolerate no failure here; add a third node");
 }
 
 // The port of Kafka's controllers carries the traffic between nodes.

@@ -109,7 +109,8 @@ void ReportUnknown(Draft& draft, const Setting& setting) {
   const bool tls = HasWord(setting.name, {"ssl", "tls", "certificate"});
   if (HasWord(setting.name, {"authorizer", "acl", "acls", "principal", "security", "policy", "super", "delegation"}) ||
       (sasl && !tls && used(&config::Listener::sasl)) || (tls && used(&config::Listener::tls))) {
-    draft.Refuse(&setting, "is a security setting that chronik cannot honour");
+    draft.Refuse(&setting, std::string("is a security setting that chronik cannot honour") +
+                               (sasl && !tls ? "; add users with `chronikctl user create`" : ""));
   } else if (sasl || tls) {
     draft.Note(Outcome::kDiffers, &setting,
                std::string("is not applied: no listener of clients uses ") + (tls ? "TLS" : "SASL"));

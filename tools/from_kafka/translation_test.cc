@@ -80,6 +80,7 @@ TEST(FromKafka, ConvertsUnitsAndKeepsKafkasPrecedenceAndDefaults) {
   EXPECT_EQ(Loaded(Of("message.max.bytes=200000000"), "broker.message_max_bytes"), "\"100MiB\"");
   EXPECT_EQ(Loaded(Of("num.partitions=2", {{"KAFKA_NUM_PARTITIONS", "\"3\""}}), "broker.default_partitions"), "3");
   EXPECT_EQ(Loaded(Of("node.id=1"), "cluster.min_insync_replicas"), "1");
+  EXPECT_EQ(Loaded(Of("node.id=1\ncontroller.quorum.voters=1@a:1,2@b:1,3@c:1"), "cluster.raise_two_replicas"), "true");
 }
 
 TEST(FromKafka, ReadsFilesAsEditorsSaveThem) {
@@ -116,7 +117,7 @@ TEST(FromKafka, RefusesWhatWouldBeUnsafe) {
       {"listeners=SSL://:1", "needs ssl.keystore.location"},
       {sasl + "listener.name.sasl_plaintext.plain.sasl.jaas.config=x required user_a=\"hunter2\";", "user create"},
       {sasl + "KAFKA_OPTS=-Djava.security.auth.login.config=/j", "JAAS file"},
-      {sasl + "KAFKA_CLIENT_PASSWORDS=hunter2", "cannot honour"},
+      {sasl + "KAFKA_CLIENT_PASSWORDS=hunter2", "user create"},
       {tls + "ssl.cipher.suites=X", "cannot honour"},
       {tls + "ssl.client.auth=required", "needs ssl.truststore.location"},
       {"authorizer.class.name=com.example.Own", "'com.example.Own' is not one of"},
