@@ -118,6 +118,7 @@ class Portable(unittest.TestCase):
         rpm = f"{rpm} --root {root} --dbpath /var/lib/rpm"
         install = f"{rpm} --upgrade --replacepkgs --nodeps {next(PACKAGES.glob('*.rpm'))}\n"
         isolated(install)
+        self.assertEqual([page for page in root.glob("usr/share/man/*/chronik*") if not page.exists()], [])
         start = re.search(r"(?m)^ExecStart=(.*)", (root / "usr/lib/systemd/system/chronik.service").read_text())[1]
         serve = (f"mount -t proc proc {root}/proc; "
                  f"CHECK='chroot {root} chronikctl cluster health' serve %d chroot --userspec=chronik:chronik {root} {start}")
@@ -138,8 +139,11 @@ class Portable(unittest.TestCase):
         (self.work / "topics.toml").write_text('[[topics]]\nname = "orders"\npartitions = 3\n')
         for number, block in enumerate(re.findall(r"(?s)```python\n(.*?)```", page)):
             (self.work / f"test_{number}.py").write_text(block)
-        as_nobody = f"cd {self.work}; env -i setpriv --reuid 65534 --regid 65534 --clear-groups '{venv}/bin/"
+        as_nobody = f"cd {self.work}; env -i CHRONIKCTL_PROFILE=production setpriv --reuid 65534 --regid 65534 --clear-groups '{venv}/bin/"
         self.assertIn("2 passed", isolated(as_nobody + "pytest' -p no:cacheprovider test_*.py"))
+        killed = "import chronik, os; broker = chronik.Broker(); os.kill(os.getpid(), 9)"
+        isolated(f"""TMPDIR={self.work} '{venv}/bin/python' -c '{killed}' || true
+            timeout 60 sh -c 'while ls -d {self.work}/chronik-dev-*; do sleep 0.1; done'""")
         isolated(f"CHECK=\"'{venv}/bin/chronikctl' consume kept\" serve 1 '{venv}/bin/chronikd' --dev")
 
 

@@ -24,8 +24,12 @@ class Broker:
     def __init__(self, *flags: str | os.PathLike[str]) -> None:
         command = [path_of("chronikd"), "--dev", "--listen", "127.0.0.1:0", *flags]
         self._process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True)
+        self._guard: subprocess.Popen[bytes] | None = None
         try:
             self.bootstrap_servers = self._read_address()
+            # The guard's input closes if this process is killed, and it then ends the broker.
+            self._guard = subprocess.Popen(["/bin/sh", "-c", f"read line; kill {self._process.pid}"], stdin=subprocess.PIPE,
+                                           stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         except BaseException:
             self.stop()
             raise
@@ -40,13 +44,18 @@ class Broker:
     def ctl(self, *arguments: str | os.PathLike[str], stdin: str = "") -> str:
         """Runs chronikctl against this broker, and returns its output."""
         command = [path_of("chronikctl"), "--bootstrap", self.bootstrap_servers, *arguments]
-        result = subprocess.run(command, input=stdin, capture_output=True, encoding="utf-8", check=False)
+        # A developer's profile is meant for another cluster.
+        variables = {name: value for name, value in os.environ.items() if not name.startswith("CHRONIKCTL_")}
+        result = subprocess.run(command, input=stdin, capture_output=True, encoding="utf-8", env=variables, check=False)
         if result.returncode != 0:
             raise BrokerError(f"chronikctl exited with {result.returncode}: {result.stderr.strip()}")
         return result.stdout
 
     def stop(self) -> None:
         """Ends the broker, which deletes its data."""
+        if self._guard is not None:
+            with self._guard:
+                self._guard.kill()
         with self._process:
             self._process.terminate()
             try:
