@@ -11,6 +11,8 @@ make_debs() {
   install -D -m 644 -t "$root/etc/chronik" "$source/packaging/systemd/chronik.toml"
   install -D -m 644 -t "$root/lib/systemd/system" "$source/packaging/systemd/chronik.service"
   cp -r "$source/packaging/debian" "$work/chronik"
+  # Docker for Windows marks every file as executable, and debhelper would run these.
+  chmod a-x "$work"/chronik/debian/{*.install,not-installed}
   printf 'chronik (%s) unstable; urgency=medium\n\n  * Built from source.\n\n -- %s  %s\n' "$version" \
     "$(sed -n 's/^Maintainer: //p' "$source/packaging/debian/control")" \
     "$(date -uR -d "@${SOURCE_DATE_EPOCH:-$(date +%s)}")" >"$work/chronik/debian/changelog"

@@ -17,7 +17,7 @@ make_image() {
   local buildah=(buildah --root "$work/images" --runroot "$work/run" --storage-driver vfs)
   "${buildah[@]}" build --quiet --isolation chroot --build-arg "BASE=$base" --tag chronik \
     --file build/packages/Containerfile build/packages
-  "${buildah[@]}" push --quiet chronik "docker-archive:$archive:chronik:$release"
+  "${buildah[@]}" push --quiet chronik "docker-archive:$archive:chronik:latest"
   "${buildah[@]}" rmi --all --force >/dev/null
   gzip "$archive"
 }

@@ -69,8 +69,14 @@ create_conda_environment() { # section
     check_free_space "$(conda_home)" "$CONDA_DISK_MIB" "set XDG_CACHE_HOME to another folder"
     echo "Downloading them with ${program##*/}; this happens once."
     rm -rf "$prefix"
-    "$program" create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge "${packages[@]}" </dev/null ||
-      fail "${program##*/} could not install the section [$1] of tools/conda-packages.txt; its messages are above"
+    # The downloads stay beside the environments, because the portable tree takes its licenses from them.
+    export CONDA_PKGS_DIRS=${prefix%/*}/downloads
+    [[ -w ${HOME:-} ]] || export HOME=${prefix%/*}
+    if ! "$program" create --yes --prefix "$prefix" --override-channels --channel conda-forge "${packages[@]}" \
+      </dev/null >"$prefix.log" 2>&1; then
+      show_log "$prefix.log"
+      fail "${program##*/} could not install the section [$1] of tools/conda-packages.txt"
+    fi
     touch "$prefix/.complete"
   ) 9>"$prefix.lock"
 }

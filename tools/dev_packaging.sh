@@ -32,9 +32,10 @@ portable() {
 
 # The two builds run in subshells, because each sets the variables of its own compiler.
 release() {
-  local base=debian:12-slim
+  local base=debian:12-slim changes
   if [[ ${1:-} == --base && $# -eq 2 ]]; then base=$2; elif [[ $# -gt 0 ]]; then fail "release does not know '$*'"; fi
-  [[ -z $(git status --porcelain) ]] || fail "a release is built from a commit, and this clone has other changes"
+  changes=$(git status --porcelain) || fail "a release is built from a clone, with git"
+  [[ -z $changes ]] || fail "a release is built from a commit, and this clone has other changes"
   create_conda_environment package
   install_packages release
   (package)

@@ -35,7 +35,7 @@ mv share/doc/runtime share/licenses/chronik
 mv share/zsh/vendor-completions share/zsh/site-functions
 # The SDK and the load generator are in the tarball.
 rm -r bin/chronik-*-conformance bin/chronik-plugin-check bin/chronik-bench lib/cmake share/chronik-sdk \
-  share/man/man1/chronik-plugin-check.1
+  share/man/man1/chronik-plugin-check.1 share/man/man1/chronik-*-conformance.1
 
 %pre
 getent passwd chronik >/dev/null ||

@@ -32,11 +32,11 @@ NOBODY = 65534
 # Stands in for micromamba: notes its arguments, and makes an environment whose compiler is the system's.
 MICROMAMBA = """#!/bin/sh
 echo "$@" >>"$HOME/micromamba.log"
-[ ! -e "$HOME/offline" ] || exit 1
-mkdir -p "$5/bin"
-printf '#!/bin/sh\\nexec cc -DCOMPILER=30 "$@"\\n' >"$5/bin/clang"
-chmod +x "$5/bin/clang"
-touch "$5/bin/python3"
+[ ! -e "$HOME/offline" ] || { echo "no network"; exit 1; }
+mkdir -p "$4/bin"
+printf '#!/bin/sh\\nexec cc -DCOMPILER=30 "$@"\\n' >"$4/bin/clang"
+chmod +x "$4/bin/clang"
+touch "$4/bin/python3"
 """
 
 
@@ -124,7 +124,7 @@ class DevScript(unittest.TestCase):
         (path / "micromamba").write_text(MICROMAMBA)
         (path / "micromamba").chmod(0o755)
         (self.root / "offline").touch()
-        self.assertIn("could not install", self.dev("build", code=1, PATH=path))
+        self.assertRegex(self.dev("build", code=1, PATH=path), "no network\\s+tools/dev: micromamba could not install")
         (self.root / "offline").unlink()
         for _ in range(2):
             self.assertEqual(built(), (31, True))

@@ -47,6 +47,8 @@ class Release(unittest.TestCase):
         program("helm")  # skips without micromamba
         clone, base = self.work / "clone", f"oci-archive:{self.work}/base.tar"
         run("git", "clone", SOURCE, clone)
+        run("git", "-C", clone, "config", "core.fileMode", "false")
+        run("chmod", "-R", "a+x", clone)  # as in the context that Docker for Windows sends
         run(*self.buildah, "push", "base", base)
         run(clone / "tools/dev", "release", "--base", base)
         files = clone / "build/dist"
@@ -56,7 +58,11 @@ class Release(unittest.TestCase):
                         "*-linux-*.tar.gz", "*.rpm", "*.whl", "chronik-image-*.tar.gz", "*.tgz"):
             self.assertEqual(len(list(files.glob(pattern))), 1, pattern)
         run(program("helm"), "template", *files.glob("*.tgz"))
-        image = run(*self.buildah, "pull", "--quiet", f"docker-archive:{next(files.glob('chronik-image-*'))}").strip()
+        run("gunzip", *files.glob("chronik-image-*"))
+        [archive] = files.glob("chronik-image-*")
+        [manifest] = json.loads(run("tar", "-xOf", archive, "manifest.json"))
+        self.assertIn("library/chronik:latest", [tag.partition("/")[2] for tag in manifest["RepoTags"]])
+        image = run(*self.buildah, "pull", "--quiet", f"docker-archive:{archive}").strip()
         serve_from_image(self.buildah, self.work, image)
 
 
