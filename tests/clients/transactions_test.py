@@ -214,6 +214,8 @@ class ThreeNodes(ClusterTest):
                 committed += written
         wait_until(lambda: values(addresses) == sorted(committed), 30, "what was committed is seen, nothing else")
 
+    @unittest.skipIf(confluent_kafka.libversion()[1] >= 0x020D0000,
+                     "this librdkafka never ends send_offsets_to_transaction() if the group's coordinator dies meanwhile")
     def test_a_copy_is_exactly_once_though_nodes_are_killed(self):
         addresses = self.cluster.addresses
         source = confluent_kafka.Producer({"bootstrap.servers": addresses, "log_level": 0})

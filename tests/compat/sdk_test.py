@@ -24,7 +24,8 @@ CONFIG = '[plugins]\nallow_volatile_log_store = true\n[plugins.log_store]\nplugi
 
 
 def compile_with_current_sdk(source):
-    return subprocess.run([os.environ.get("CXX", "g++"), "-std=c++20", "-fsyntax-only", "-fvisibility=hidden",
+    return subprocess.run([os.environ.get("CXX", "g++"), *os.environ.get("CXXFLAGS", "").split(),
+                           "-std=c++20", "-fsyntax-only", "-fvisibility=hidden",
                            f"-I{SOURCE}/interfaces", f"-I{SOURCE}/sdk/include", "-x", "c++", "-"],
                           input=source, capture_output=True, text=True, check=False)
 

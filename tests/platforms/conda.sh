@@ -9,7 +9,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . tests/platforms/in_root.sh
 
 micromamba=$(command -v micromamba) || { echo "skipped: micromamba is not here" >&2; exit 77; }
-archive=$(tests/peers/install_debian_root.sh)
+archive=$(tests/peers/install_debian_root.sh 12-with-mount bookworm --include=mount)
 root=$PWD/build/conda
 prepare_root "$root" "$archive"
 rm -f "$root/etc/debian_version"
