@@ -4,6 +4,7 @@
 # usage: build.sh BUILD_DIRECTORY OUTPUT_DIRECTORY
 set -euo pipefail
 
+# shellcheck source=packaging/tree.sh
 . "$(dirname "${BASH_SOURCE[0]}")/tree.sh"
 root=$work/chronik/root
 

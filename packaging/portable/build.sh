@@ -2,11 +2,10 @@
 # SPDX-License-Identifier: Apache-2.0
 # Makes the tarball, the rpm and the wheel from one tree that needs only glibc. `tools/dev portable` builds first, and calls this.
 # usage: build.sh BUILD_DIRECTORY OUTPUT_DIRECTORY CONDA_PREFIX_OF_THE_BUILD CONDA_PREFIX_OF_THE_PACKAGING_TOOLS
-# shellcheck disable=SC2154  # tree.sh assigns the variables
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-# shellcheck disable=SC1091
+# shellcheck source=packaging/tree.sh
 . "$here/../tree.sh"
 environment=$3
 PATH=$environment/bin:$4/bin:$PATH

@@ -139,7 +139,8 @@ class Portable(unittest.TestCase):
         (self.work / "topics.toml").write_text('[[topics]]\nname = "orders"\npartitions = 3\n')
         for number, block in enumerate(re.findall(r"(?s)```python\n(.*?)```", page)):
             (self.work / f"test_{number}.py").write_text(block)
-        as_nobody = f"cd {self.work}; env -i CHRONIKCTL_PROFILE=production setpriv --reuid 65534 --regid 65534 --clear-groups '{venv}/bin/"
+        as_nobody = (f"cd {self.work}; env -i CHRONIKCTL_PROFILE=production "
+                     f"setpriv --reuid 65534 --regid 65534 --clear-groups '{venv}/bin/")
         self.assertIn("2 passed", isolated(as_nobody + "pytest' -p no:cacheprovider test_*.py"))
         killed = "import chronik, os; broker = chronik.Broker(); os.kill(os.getpid(), 9)"
         isolated(f"""TMPDIR={self.work} '{venv}/bin/python' -c '{killed}' || true

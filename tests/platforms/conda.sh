@@ -5,7 +5,6 @@
 # Exit status 77 and one line without root or micromamba, or if the root cannot be fetched.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-# shellcheck disable=SC1091
 . tests/platforms/in_root.sh
 
 micromamba=$(command -v micromamba) || { echo "skipped: micromamba is not here" >&2; exit 77; }

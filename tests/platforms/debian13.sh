@@ -5,7 +5,6 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
-# shellcheck disable=SC1091
 . tests/platforms/in_root.sh
 
 archive=$(tests/peers/install_debian_root.sh 13 trixie)
