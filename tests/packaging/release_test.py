@@ -57,7 +57,7 @@ class Release(unittest.TestCase):
         for pattern in ("chronik_*.deb", "chronikctl_*.deb", "chronik-sdk_*.deb", "chronik-validator-schema_*.deb",
                         "*-linux-*.tar.gz", "*.rpm", "*.whl", "chronik-image-*.tar.gz", "*.tgz"):
             self.assertEqual(len(list(files.glob(pattern))), 1, pattern)
-        run(program("helm"), "template", *files.glob("*.tgz"))
+        run(program("helm"), "template", *files.glob("*.tgz"), "--set", "image.repository=chronik")
         run("gunzip", *files.glob("chronik-image-*"))
         [archive] = files.glob("chronik-image-*")
         [manifest] = json.loads(run("tar", "-xOf", archive, "manifest.json"))
