@@ -16,7 +16,8 @@ QueueService::QueueService(broker::BrokerNode& node, size_t bytes_max)
   const auto send = [this](ShardId here, std::string group, auto orders, Duration patience, auto done) {
     orders_.Send(here, {std::move(group), std::move(orders)}, patience, std::move(done));
   };
-  node.coordinators().ServeShareGroups({&groups::ShareProtocol::Make, send});
+  node.coordinators().AddGroupType(&groups::ShareProtocol::Make);
+  node.coordinators().SendShareOrdersWith(send);
 }
 
 void QueueService::Fetch(ShardId here, model::ShareFetchRequest request,

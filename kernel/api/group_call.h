@@ -58,6 +58,7 @@ size_t AnswerBytes(const groups::ConsumerGroupDescribeReply& reply);
 size_t AnswerBytes(const groups::OffsetFetchReply& reply);
 size_t AnswerBytes(const groups::DeleteGroupsReply& reply);
 size_t AnswerBytes(const groups::ShareOffsetsReply& reply);
+inline size_t AnswerBytes(const groups::FeatureReply& reply) { return reply.bytes; }
 
 template <class ReplyType, class Then>
 class GroupsCall : public std::enable_shared_from_this<GroupsCall<ReplyType, Then>> {

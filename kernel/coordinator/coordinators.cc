@@ -18,7 +18,7 @@ void Coordinators::OnOpening(partition::Partition& partition) {
   const GroupId group = partition.context().ref.group;
   const partition::ShardState& shard = controller_.context().shards.of(group);
   if (partition.context().topic == kOffsetsTopic)
-    groups_.Add(group, std::make_shared<GroupHost>(controller_, shares_, shard, PartitionLog(partition)));
+    groups_.Add(group, std::make_shared<GroupHost>(controller_, features_, shard, PartitionLog(partition)));
   if (partition.context().topic == kTransactionsTopic)
     transactions_.Add(group, std::make_shared<TxnHost>(controller_, markers_, shard, PartitionLog(partition)));
 }

@@ -17,8 +17,9 @@ class Coordinators final : public partition::PartitionEvents {
   // See MarkerChannel for `marker_writer`.
   Coordinators(controller::Controller& controller, partition::TransactionMarkers* marker_writer);
 
-  // Before the node starts. Without it, requests about share groups fail.
-  void ServeShareGroups(ShareDriver driver) { shares_ = std::move(driver); }
+  // Before the node starts. Requests about groups of other types fail. The type of share groups needs both calls.
+  void AddGroupType(groups::MakeGroupType make) { features_.types.push_back(std::move(make)); }
+  void SendShareOrdersWith(SendShareOrders send) { features_.send_orders = std::move(send); }
 
   // On the partition's shard.
   void OnOpening(partition::Partition& partition) override;
@@ -38,7 +39,7 @@ class Coordinators final : public partition::PartitionEvents {
   void OnTopicDeleted(const metadata::Topic& topic);
 
   controller::Controller& controller_;
-  ShareDriver shares_;
+  GroupFeatures features_;
   Router<GroupHost> groups_;
   Router<TxnHost> transactions_;
   MarkerChannel markers_;

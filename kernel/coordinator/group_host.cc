@@ -71,13 +71,13 @@ bool AsksForRestoredOffsets(const groups::Request& request, const metadata::Meta
 
 }  // namespace
 
-GroupHost::GroupHost(controller::Controller& controller, const ShareDriver& shares, const partition::ShardState& shard,
-                     PartitionLog partition)
+GroupHost::GroupHost(controller::Controller& controller, const GroupFeatures& features,
+                     const partition::ShardState& shard, PartitionLog partition)
     : CoordinatorRuntime(shard.executor, partition,
                          RecentTombstones::BytesFor(controller.context().settings.groups.max_total_bytes,
                                                     controller.context().settings.offsets_topic_partitions)),
       controller_(controller),
-      shares_(shares),
+      features_(features),
       shard_(shard.id),
       topics_(controller.state(shard.id).image),
       seed_(controller.context().environment.random_seed(partition.ref().group)) {}
@@ -91,7 +91,7 @@ CoordinatorReplay GroupHost::CreateCoordinator() {
   *order_epoch_ = std::max(*order_epoch_, partition_->term().value << 32);
   options.order_epoch = order_epoch_;
   coordinator_ =
-      std::make_unique<groups::Coordinator>(options, topics_, [this] { return MakeUuid(); }, shares_.make_type);
+      std::make_unique<groups::Coordinator>(options, topics_, [this] { return MakeUuid(); }, features_.types);
   groups::Coordinator* const coordinator = coordinator_.get();
   CoordinatorReplay replay;
   replay.on_record = [coordinator](const records::BatchView& from, const records::RecordView& record) {
@@ -190,7 +190,7 @@ void GroupHost::Hold(groups::Output& output) {
 // The orders are committed. A deposed coordinator sends none, because it might start a group that has been deleted.
 void GroupHost::SendOrders(groups::ShareOffsetsReply reply, Callback<groups::Response> done) {
   std::string group = reply.request.group;
-  ShareDriver::Orders orders;
+  ShareOrders orders;
   for (const auto& one : reply.partitions) {
     const metadata::TopicPtr topic = controller_.state(shard_).image->FindTopic(one.topic_id);
     const auto index = static_cast<size_t>(one.partition);
@@ -211,7 +211,7 @@ void GroupHost::SendOrders(groups::ShareOffsetsReply reply, Callback<groups::Res
   auto send = [this, loaded = StillLoaded(), group = std::move(group), orders = std::move(orders), patience,
                finish = std::move(finish)](const Status& current) mutable {
     if (current.ok() && loaded())
-      return shares_.send(shard_, std::move(group), std::move(orders), patience, std::move(finish));
+      return features_.send_orders(shard_, std::move(group), std::move(orders), patience, std::move(finish));
     finish(std::vector<share::Report>(orders.size(), {ErrorOf(current)}));
   };
   auto confirm = [this, loaded = StillLoaded(), send = std::move(send)](const Status& caught_up) mutable {

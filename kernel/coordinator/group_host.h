@@ -7,9 +7,9 @@
 #include <string>
 
 #include "kernel/controller/main/controller.h"
+#include "kernel/coordinator/group_features.h"
 #include "kernel/coordinator/image_topics.h"
 #include "kernel/coordinator/runtime.h"
-#include "kernel/coordinator/share_driver.h"
 #include "kernel/groups/coordinator.h"
 #include "kernel/model/transaction_requests.h"
 
@@ -34,7 +34,7 @@ struct GroupTraits {
 
 class GroupHost final : public CoordinatorRuntime<GroupTraits> {
  public:
-  GroupHost(controller::Controller& controller, const ShareDriver& shares, const partition::ShardState& shard,
+  GroupHost(controller::Controller& controller, const GroupFeatures& features, const partition::ShardState& shard,
             PartitionLog partition);
 
   void OnTopicDeleted(const std::string& name, const TopicId& id);
@@ -57,7 +57,7 @@ class GroupHost final : public CoordinatorRuntime<GroupTraits> {
   std::string MakeUuid();
 
   controller::Controller& controller_;
-  const ShareDriver& shares_;
+  const GroupFeatures& features_;
   const std::shared_ptr<uint64_t> order_epoch_ = std::make_shared<uint64_t>(0);
   const ShardId shard_;
   const ImageTopics topics_;

@@ -79,7 +79,8 @@ void ClassicProtocol::Join(uint64_t token, const JoinGroup& request) {
     return core_.End(nullptr);
   }
   if (group == nullptr) group = &core_.FindOrMake(request.group);
-  if (group->consumer() != nullptr && !group->HasMembers()) core_.EmitTombstones(*group);  // becomes a classic one
+  const bool may_convert = group->consumer() != nullptr || group->feature() != nullptr;
+  if (may_convert && !group->HasMembers()) core_.EmitTombstones(*group);  // becomes a classic one
   if (group->classic() == nullptr) {
     FailJoin(token, request.member, GroupError::kInconsistentGroupProtocol);
   } else if (!HasRoom(*group->classic(), request, core_)) {

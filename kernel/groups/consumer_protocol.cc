@@ -105,8 +105,8 @@ void ConsumerProtocol::Refuse(uint64_t token, Refusal refusal) {
 void ConsumerProtocol::Beat(uint64_t token, const ConsumerGroupHeartbeat& request) {
   Refusal refusal = CheckRequest(request);
   Group* group = refusal.error == GroupError::kNone ? core_.Find(request.group) : nullptr;
-  if (group != nullptr && group->share() != nullptr) {
-    Refuse(token, {GroupError::kGroupIdNotFound, "a share group has this id"});
+  if (group != nullptr && group->classic() == nullptr && group->consumer() == nullptr) {
+    Refuse(token, {GroupError::kGroupIdNotFound, "a " + std::string(group->TypeName()) + " group has this id"});
     return core_.End(group);
   }
   const bool is_consumer = group != nullptr && group->consumer() != nullptr;

@@ -12,14 +12,13 @@
 
 namespace chronik::groups {
 
-Coordinator::Coordinator(const Options& options, const Topics& topics, MakeUuid make_uuid,
-                         const MakeGroupType& share_type)
+Coordinator::Coordinator(const Options& options, const Topics& topics, MakeUuid make_uuid, const GroupTypes& types)
     : core_(std::make_unique<Core>(options, std::move(make_uuid))),
       classic_(std::make_unique<ClassicProtocol>(*core_)),
       consumer_(std::make_unique<ConsumerProtocol>(*core_, topics, *classic_)),
       classic_members_(std::make_unique<ConsumerClassicMembers>(*core_, topics, *classic_, *consumer_)),
-      offsets_(std::make_unique<OffsetRequests>(*core_, topics, *classic_, *consumer_)),
-      shares_(share_type ? share_type(*core_, topics) : nullptr) {
+      offsets_(std::make_unique<OffsetRequests>(*core_, topics, *classic_, *consumer_)) {
+  for (const MakeGroupType& make : types) core_->AddType(make(*core_, topics));
   CHRONIK_CHECK(options.max_offset_metadata_bytes <= kMaxNameBytes) << "offset metadata does not fit its record";
 }
 
@@ -30,7 +29,10 @@ Coordinator::~Coordinator() = default;
 Status Coordinator::Replay(ByteView key, std::optional<ByteView> value) {
   const Result<std::optional<Record>> record = DecodeRecord(key, value);
   if (!record) return record.error();
-  if (!*record) return {};
+  if (!*record) {
+    for (const auto& type : core_->types()) CHRONIK_RETURN_IF_ERROR(type->Replay(key, value));
+    return {};
+  }
   core_->Apply(**record);
   const std::string name = std::visit(
       [](const auto& r) {
@@ -62,10 +64,10 @@ void Coordinator::Start(Now now) {
   for (const auto& [name, group] : core_->groups()) {
     if (group->classic() != nullptr) {
       classic_->Start(*group);
-    } else if (group->share() != nullptr) {
-      if (shares_) shares_->Start(*group);
-    } else {
+    } else if (group->consumer() != nullptr) {
       consumer_->Start(*group);
+    } else if (GroupType* const type = core_->FindType(group->TypeName())) {
+      type->Start(*group);
     }
   }
   next_expiry_ = now.mono + core_->options.expiry_interval;
@@ -85,6 +87,7 @@ void Coordinator::Step(uint64_t token, const Request& request, Now now, Output* 
   struct Visitor {
     Coordinator& self;
     uint64_t token;
+    const Request& request;
     Output* output;
     void operator()(const Tick&) const {
       self.WakeGroups(*output);
@@ -116,18 +119,21 @@ void Coordinator::Step(uint64_t token, const Request& request, Now now, Output* 
     void operator()(const DescribeGroups& r) const { self.Describe(token, r); }
     void operator()(const ConsumerGroupHeartbeat& r) const { self.consumer_->Beat(token, r); }
     void operator()(const ConsumerGroupDescribe& r) const { self.DescribeConsumers(token, r); }
-    void operator()(const CopyOffsets& r) const { r.share ? self.PassOn(token, r) : self.offsets_->Copy(token, r); }
-    void operator()(const Request& other) const { self.PassOn(token, other); }
+    void operator()(const CopyOffsets& r) const {
+      r.share ? self.PassOn(kShareType, token, r) : self.offsets_->Copy(token, r);
+    }
+    void operator()(const FeatureRequest& r) const { self.PassOn(r.type, token, request); }
+    void operator()(const Request& other) const { self.PassOn(kShareType, token, other); }
     void operator()(const TopicDeleted& r) const { self.offsets_->Forget(r); }
     void operator()(const DropOrphans&) const { self.offsets_->DropOrphans(); }
     void operator()(const Renew& r) const { self.RenewPortion(r.begins, output); }
   };
-  std::visit(Visitor{*this, token, output}, request);
+  std::visit(Visitor{*this, token, request, output}, request);
   core_->Begin(nullptr);
 }
 
-void Coordinator::PassOn(uint64_t token, const Request& request) {
-  if (shares_) return shares_->Step(token, request);
+void Coordinator::PassOn(std::string_view type_name, uint64_t token, const Request& request) {
+  if (GroupType* const type = core_->FindType(type_name)) return type->Step(token, request);
   core_->Answer(token, Refused(request, GroupError::kUnsupportedVersion));
   core_->End(nullptr);
 }
@@ -146,10 +152,10 @@ void Coordinator::WakeGroups(Output& output) {
     if (group == nullptr) continue;
     if (group->classic() != nullptr) {
       classic_->Wake(*group);
-    } else if (group->share() != nullptr) {
-      shares_->Wake(*group, output);
-    } else {
+    } else if (group->consumer() != nullptr) {
       consumer_->Wake(*group);
+    } else {
+      core_->FindType(group->TypeName())->Wake(*group, output);
     }
   }
 }
@@ -200,8 +206,11 @@ namespace {
 ListGroupsReply::Group Listed(Group& group) {
   if (const ClassicGroup* const classic = group.classic())
     return {group.name, classic->protocol_type.value_or(""), std::string(StateName(classic->state)), "classic"};
-  if (group.share() != nullptr) return {group.name, "share", std::string(group.share()->StateName()), "share"};
-  return {group.name, "consumer", std::string(group.consumer()->StateName()), "consumer"};
+  const std::string type(group.TypeName());
+  const std::string_view state = group.feature() != nullptr ? group.feature()->StateName()
+                                 : group.share() != nullptr ? group.share()->StateName()
+                                                            : group.consumer()->StateName();
+  return {group.name, type, std::string(state), type};
 }
 
 }  // namespace
@@ -223,15 +232,15 @@ void Coordinator::Delete(uint64_t token, const DeleteGroups& request) {
   DeleteGroupsReply reply;
   for (const std::string& name : request.groups) {
     Group* const group = core_->Find(name);
+    GroupType* const type = group != nullptr ? core_->FindType(group->TypeName()) : nullptr;
     GroupError error = GroupError::kNone;
     if (group == nullptr || (group->share() != nullptr && group->share()->deleted())) {
       error = GroupError::kGroupIdNotFound;
     } else if (group->HasMembers()) {
       error = GroupError::kNonEmptyGroup;
-    } else if (group->share() != nullptr && !shares_) {
+    } else if (group->share() != nullptr && type == nullptr) {
       error = GroupError::kUnsupportedVersion;
-    } else if (group->share() != nullptr) {
-      shares_->Delete(*group);
+    } else if (type != nullptr && type->Delete(*group)) {
       core_->End(group);
     } else {
       offsets_->EraseAll(*group);
@@ -286,6 +295,10 @@ void Put(State* state, const std::string& name, const ShareGroup& group) {
   (*state)["share group " + name] = EncodeRecord(ShareGroupRecord{name, group.value}).value.value_or("");
   for (const auto& [id, value] : group.members)
     (*state)["member " + id + ' ' + name] = EncodeRecord(ShareMemberRecord{name, id, value}).value.value_or("");
+}
+
+void Put(State* state, const std::string& /*name*/, const std::unique_ptr<FeatureGroup>& group) {
+  for (const EncodedRecord& record : group->Records()) (*state)["record " + record.key] = record.value.value_or("");
 }
 
 }  // namespace

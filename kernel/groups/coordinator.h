@@ -33,7 +33,7 @@
 //
 // Reader's order: request.h, record.h, this file, classic_group.h, classic_protocol.h (joining, leaving, rebalancing),
 // offsets.h, offset_requests.h, consumer_group.h, consumer_protocol.h, reconcile.h, assignor.h, migration.h,
-// consumer_classic_members.h, share_group.h, share_protocol.h, share_orders.h, core.h, coordinator.cc, renew.cc.
+// consumer_classic_members.h, share_group.h, group_type.h, feature_group.h, core.h, coordinator.cc, renew.cc.
 #pragma once
 
 #include <cstdint>
@@ -126,8 +126,8 @@ class OffsetRequests;
 
 class Coordinator {
  public:
-  // `topics` must outlive the coordinator.
-  Coordinator(const Options& options, const Topics& topics, MakeUuid make_uuid, const MakeGroupType& share_type = {});
+  // `topics` must outlive the coordinator. Share groups are kept even if `types` does not serve them.
+  Coordinator(const Options& options, const Topics& topics, MakeUuid make_uuid, const GroupTypes& types = {});
   ~Coordinator();
   Coordinator(const Coordinator&) = delete;
   Coordinator& operator=(const Coordinator&) = delete;
@@ -162,7 +162,6 @@ class Coordinator {
   std::unique_ptr<ConsumerProtocol> consumer_;
   std::unique_ptr<ConsumerClassicMembers> classic_members_;
   std::unique_ptr<OffsetRequests> offsets_;
-  std::unique_ptr<GroupType> shares_;  // null: share groups are kept, but not served
   std::optional<Instant> next_expiry_;
   struct Renewal {
     uint64_t begin = 0;     // records of this order or a later one come after its begin
@@ -173,7 +172,7 @@ class Coordinator {
 
   // The group if it is a consumer group with members, which classic ones may join.
   Group* FindConsumers(const std::string& name) const;
-  void PassOn(uint64_t token, const Request& request);
+  void PassOn(std::string_view type_name, uint64_t token, const Request& request);
   void ExpireOffsets();
   void WakeGroups(Output& output);
   void RenewPortion(bool begins, Output* output);

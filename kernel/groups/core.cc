@@ -1,15 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/groups/core.h"
 
+#include <algorithm>
+#include <ranges>
+
 #include "kernel/base/invariant.h"
+#include "kernel/base/overloaded.h"
 #include "kernel/groups/state_memory.h"
 
 namespace chronik::groups {
 
+FeatureGroup* Group::feature() const {
+  const auto* const group = std::get_if<std::unique_ptr<FeatureGroup>>(&state);
+  return group != nullptr ? group->get() : nullptr;
+}
+
+std::string_view Group::TypeName() const {
+  if (feature() != nullptr) return feature()->TypeName();
+  if (std::holds_alternative<ShareGroup>(state)) return kShareType;
+  return std::holds_alternative<ConsumerGroup>(state) ? "consumer" : "classic";
+}
+
 bool Group::HasMembers() const {
-  const auto* classic = std::get_if<ClassicGroup>(&state);
-  return classic != nullptr ? !classic->members.empty() || classic->state != ClassicState::kEmpty
-                            : std::visit([](const auto& group) { return !group.members.empty(); }, state);
+  return std::visit(Overloaded{[](const ClassicGroup& group) {
+                                 return !group.members.empty() || group.state != ClassicState::kEmpty;
+                               },
+                               [](const std::unique_ptr<FeatureGroup>& group) { return group->HasMembers(); },
+                               [](const auto& group) { return !group.members.empty(); }},
+                    state);
+}
+
+bool Group::IsSubscribedTo(const std::string& topic) const {
+  return std::visit(Overloaded{[&](const std::unique_ptr<FeatureGroup>& group) { return group->IsSubscribedTo(topic); },
+                               [&](const auto& group) { return group.IsSubscribedTo(topic); }},
+                    state);
 }
 
 bool Group::IsNothing() const {
@@ -24,7 +48,10 @@ size_t Group::bytes() const {
   if (const auto* classic = std::get_if<ClassicGroup>(&state)) {
     for (const auto& [id, until] : classic->pending_members) total += id.size() + kMemberBytes;
   }
-  return total + std::visit([](const auto& group) { return group.bytes + group.members.size() * kMemberBytes; }, state);
+  return total +
+         std::visit(Overloaded{[](const std::unique_ptr<FeatureGroup>& group) { return group->Bytes(); },
+                               [](const auto& group) { return group.bytes + group.members.size() * kMemberBytes; }},
+                    state);
 }
 
 Core::~Core() {
@@ -53,6 +80,7 @@ void Core::NoteMember(EventKind kind, Group& group, const std::string& member, c
   if (const ClassicGroup* const classic = group.classic()) client = classic->members.at(member).client;
   if (const ConsumerGroup* const consumer = group.consumer()) client = client_of(consumer->members.at(member));
   if (const ShareGroup* const share = group.share()) client = client_of(share->members.at(member));
+  if (const FeatureGroup* const feature = group.feature()) client = feature->ClientOf(member);
   Note(kind, group,
        "client '" + client.id.substr(0, kNameBytesMax) + "' at " + client.host + " " + action + " (member " + member +
            ")");
@@ -66,6 +94,11 @@ void Core::NoteLeave(Group& group, const std::string& member, const LeaveGroup::
 
 void Core::NoteSubscription(Group& group, const std::string& member, bool is_new) {
   NoteMember(is_new ? kMemberJoined : kMemberRejoined, group, member, is_new ? "joined" : "changed its subscription");
+}
+
+GroupType* Core::FindType(std::string_view name) const {
+  const auto type = std::ranges::find(types_, name, &GroupType::name);
+  return type != types_.end() ? type->get() : nullptr;
 }
 
 Group* Core::Find(const std::string& name) {
@@ -93,13 +126,14 @@ void Core::Forget(const std::string& name) {
 
 // ---- a step's output ----
 
-void Core::Put(const Record& record) {
+void Core::Put(const Record& record) { EmitEncoded(EncodeRecord(record)); }
+
+void Core::EmitEncoded(EncodedRecord record) {
   constexpr size_t kFramingBytes = 32;  // at most: lengths, and deltas of time and offset
-  EncodedRecord encoded = EncodeRecord(record);
-  const size_t bytes = encoded.key.size() + (encoded.value ? encoded.value->size() : 0) + kFramingBytes;
+  const size_t bytes = record.key.size() + (record.value ? record.value->size() : 0) + kFramingBytes;
   append_bytes_ += bytes;
   emitted_bytes_ += bytes;
-  append_.records.push_back(std::move(encoded));
+  append_.records.push_back(std::move(record));
 }
 
 void Core::FinishAppend(Group* group) {
@@ -151,6 +185,11 @@ void Core::EmitClassic(Group& group) {
 void Core::EmitTombstones(Group& group) {
   if (group.classic() != nullptr) return Emit(ClassicGroupRecord{group.name, std::nullopt});
   if (group.share() != nullptr) return Emit(ShareGroupRecord{group.name, std::nullopt});
+  if (group.feature() != nullptr) {
+    const std::vector<EncodedRecord> records = group.feature()->Records();
+    for (const EncodedRecord& record : std::views::reverse(records)) EmitEncoded({record.key, std::nullopt});
+    return DropState(group);
+  }
   const ConsumerGroup consumer = *group.consumer();
   for (const auto& [member, current] : consumer.currents)
     Emit(CurrentAssignmentRecord{group.name, member, std::nullopt});

@@ -17,6 +17,7 @@
 #include "kernel/groups/classic_group.h"
 #include "kernel/groups/consumer_group.h"
 #include "kernel/groups/coordinator.h"
+#include "kernel/groups/feature_group.h"
 #include "kernel/groups/member_events.h"
 #include "kernel/groups/offsets.h"
 #include "kernel/groups/share_group.h"
@@ -29,7 +30,8 @@ struct Group {
   Group& operator=(const Group&) = delete;
 
   const std::string name;
-  std::variant<ClassicGroup, ConsumerGroup, ShareGroup> state;  // as new: an Empty classic group without protocol type
+  // As new: an Empty classic group without protocol type.
+  std::variant<ClassicGroup, ConsumerGroup, ShareGroup, std::unique_ptr<FeatureGroup>> state;
   GroupOffsets offsets;
   uint64_t last_append = 0;  // sequence
   uint64_t renewed = 0;      // the order of the record that last told all of its membership
@@ -39,7 +41,10 @@ struct Group {
   ClassicGroup* classic() { return std::get_if<ClassicGroup>(&state); }
   ConsumerGroup* consumer() { return std::get_if<ConsumerGroup>(&state); }
   ShareGroup* share() { return std::get_if<ShareGroup>(&state); }
+  FeatureGroup* feature() const;
+  std::string_view TypeName() const;  // one of kGroupTypes
   bool HasMembers() const;
+  bool IsSubscribedTo(const std::string& topic) const;
   size_t bytes() const;  // of memory, about
   // Neither durable nor of use to anybody: a name that was asked for.
   bool IsNothing() const;
@@ -57,6 +62,11 @@ class Core {
   Now now;                    // of the step under way
   bool takes_records = true;  // Coordinator::TakesRecords
   size_t matching_cost = 0;   // of the patterns in this step
+
+  void AddType(std::unique_ptr<GroupType> type) { types_.push_back(std::move(type)); }
+  const std::vector<std::unique_ptr<GroupType>>& types() const { return types_; }
+  // Null for the coordinator's own types, and for those that no feature serves.
+  GroupType* FindType(std::string_view name) const;
 
   Group* Find(const std::string& name);
   Group& FindOrMake(const std::string& name);
@@ -83,6 +93,8 @@ class Core {
   void EmitMarker(const EndTransaction& marker);
   // What is known already, once more.
   void EmitAgain(const Record& record) { Put(record); }
+  // A record of a FeatureGroup, which its type applies itself.
+  void EmitEncoded(EncodedRecord record);
   // A classic group as it is now.
   void EmitClassic(Group& group);
   uint64_t emitted_bytes() const { return emitted_bytes_; }  // ever, about
@@ -99,6 +111,8 @@ class Core {
   void Apply(const Record& record);
   void ApplyTransactional(ProducerId producer, const OffsetRecord& record);
   void ApplyMarker(ProducerId producer, bool commit);
+  // The group becomes as new, but for its offsets.
+  void DropState(Group& group);
   void EndReplay() { last_replayed_ = order_; }
   bool WasReplayed(const GroupOffsets::Entry& entry) const { return entry.order <= last_replayed_; }
   // Greater than that of all records until now; what comes later has one that is no less.
@@ -125,8 +139,8 @@ class Core {
   void ApplyConsumer(const Record& record);
   template <class ShareRecord>
   void ApplyShare(const ShareRecord& record);
-  void DropState(Group& group);
 
+  std::vector<std::unique_ptr<GroupType>> types_;
   std::map<std::string, std::unique_ptr<Group>> groups_;
   std::map<ProducerId, std::set<std::string>> open_transactions_;  // the groups that each has offsets in
   std::set<std::pair<Instant, std::string_view>> wakes_;

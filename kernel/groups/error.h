@@ -41,6 +41,7 @@ enum class GroupError : int16_t {
   kStaleMemberEpoch = 113,
   kTransactionAbortable = 120,
   kInvalidRegularExpression = 128,
+  kStreamsInvalidTopology = 130,
 };
 
 inline std::ostream& operator<<(std::ostream& out, GroupError error) {

@@ -39,6 +39,7 @@ struct Failer {
     return OffsetFetchReply{error == GroupError::kCoordinatorNotAvailable ? GroupError::kNotCoordinator : error, {}};
   }
   Response operator()(const CopyOffsetsReply&) const { return CopyOffsetsReply{error}; }
+  Response operator()(const FeatureReply&) const { return FeatureReply{error}; }
   Response operator()(const OffsetDeleteReply&) const { return OffsetDeleteReply{error, {}}; }
   Response operator()(const DeleteGroupsReply& reply) const {
     DeleteGroupsReply failed = reply;
@@ -126,6 +127,7 @@ struct Outline {
   Response operator()(const DeleteShareOffsets&) const { return OffsetDeleteReply{}; }
   Response operator()(const SharesReported&) const { return HeartbeatReply{}; }
   Response operator()(const CopyOffsets&) const { return CopyOffsetsReply{}; }
+  Response operator()(const FeatureRequest&) const { return FeatureReply{}; }
   Response operator()(const Tick&) const { return HeartbeatReply{}; }
   Response operator()(const TopicDeleted&) const { return HeartbeatReply{}; }
   Response operator()(const DropOrphans&) const { return HeartbeatReply{}; }

@@ -12,10 +12,6 @@ namespace {
 
 constexpr int16_t kKnowsGroupErrors = 9;  // the version of OffsetCommit that knows the errors of KIP-848
 
-bool IsSubscribedTo(const Group& group, const std::string& topic) {
-  return std::visit([&](const auto& state) { return state.IsSubscribedTo(topic); }, group.state);
-}
-
 GroupError CheckEpoch(const ConsumerGroup& group, const std::string& id, int32_t epoch) {
   if (epoch < 0 && group.members.empty()) return GroupError::kNone;  // an admin, or a consumer without a group
   const auto member = group.members.find(id);
@@ -73,6 +69,11 @@ GroupError OffsetRequests::Check(const OffsetCommit& request, bool transactional
   if (group->classic() != nullptr) return CheckClassic(request, transactional, *group);
   const bool names_member = request.generation >= 0 || !request.member.empty() || request.instance;
   if (transactional && !names_member) return GroupError::kNone;  // KIP-447: older clients name no member
+  if (const FeatureGroup* const feature = group->feature()) {
+    const GroupError error = feature->CheckCommit(request);
+    const bool is_member = names_member && error != GroupError::kUnknownMemberId;
+    return is_member && !knows_group_errors ? GroupError::kUnsupportedVersion : error;
+  }
   const auto member = group->consumer()->members.find(request.member);
   const bool speaks_consumer = member != group->consumer()->members.end() && !member->second.classic;
   if (speaks_consumer && !knows_group_errors) return GroupError::kUnsupportedVersion;
@@ -145,7 +146,7 @@ void OffsetRequests::Copy(uint64_t token, const CopyOffsets& request) {
   } else if (reply.error == GroupError::kNone) {
     group = &core_.FindOrMake(request.group);
     for (const CopyOffsets::Partition& one : request.partitions) {
-      if (!TakesCopy(group->offsets, request, one, IsSubscribedTo(*group, one.topic), core_.now.wall, reply)) continue;
+      if (!TakesCopy(group->offsets, request, one, group->IsSubscribedTo(one.topic), core_.now.wall, reply)) continue;
       // The source's leader epochs mean nothing here.
       const GroupError error =
           PutOne(commit, {one.topic, {}, one.topic_id}, {one.partition, one.offset, -1, one.metadata}, *group, nullptr);
@@ -202,6 +203,7 @@ void LookupTopic(const Group* group, const OffsetFetch::Topic& topic, bool requi
 std::set<std::string> SubscriptionsOf(const Group& group) {
   if (!group.HasMembers()) return {};
   if (const auto* const classic = std::get_if<ClassicGroup>(&group.state)) return classic->topics;
+  if (group.feature() != nullptr) return group.feature()->SubscribedTopics();
   std::set<std::string> topics;
   if (const auto* const consumer = std::get_if<ConsumerGroup>(&group.state)) {
     for (const auto& [id, member] : consumer->members) topics.merge(consumer->SubscribedTopics(member));
@@ -232,8 +234,11 @@ void OffsetRequests::Fetch(uint64_t token, const OffsetFetch& request) {
   Group* group = core_.Find(request.group);
   if (group != nullptr && group->share() != nullptr) group = nullptr;  // its offsets are orders: share_orders.h
   OffsetFetchReply reply;
-  if (group != nullptr && group->consumer() != nullptr && (request.member || request.member_epoch >= 0))
-    reply.error = CheckEpoch(*group->consumer(), request.member.value_or(""), request.member_epoch);
+  if (group != nullptr && (request.member || request.member_epoch >= 0)) {
+    const std::string member = request.member.value_or("");
+    if (group->consumer() != nullptr) reply.error = CheckEpoch(*group->consumer(), member, request.member_epoch);
+    if (group->feature() != nullptr) reply.error = group->feature()->CheckFetch(member, request.member_epoch);
+  }
   if (reply.error != GroupError::kNone) {
     // nothing more to say
   } else if (!request.topics) {
@@ -266,7 +271,7 @@ void OffsetRequests::Delete(uint64_t token, const OffsetDelete& request) {
     reply.error = GroupError::kNonEmptyGroup;  // which topics it uses is not known
   } else {
     for (const OffsetDelete::Topic& topic : request.topics) {
-      const bool subscribed = IsSubscribedTo(*group, topic.name);
+      const bool subscribed = group->IsSubscribedTo(topic.name);
       for (const int32_t partition : topic.partitions) {
         const PartitionName name{topic.name, partition};
         reply.partitions.push_back(
@@ -327,10 +332,11 @@ std::optional<CommittedOffset> OffsetRequests::CarriedOver(const PartitionName& 
 // After a failback, a member's position may name other records. A removed member cannot commit that position, and
 // reads the group's offsets when it joins again.
 void OffsetRequests::RestartReaders(Group& group, const std::string& topic) {
-  if (!group.HasMembers() || !IsSubscribedTo(group, topic)) return;
+  if (!group.HasMembers() || !group.IsSubscribedTo(topic)) return;
   if (group.HasMembers())
     core_.Note(kMemberRemoved, group, "all members must join again, because a topic was replaced");
   if (group.classic() != nullptr) return classic_.RemoveAll(group);
+  if (GroupType* const type = core_.FindType(group.TypeName())) return type->RestartMembers(group);
   if (group.consumer() == nullptr) return;
   while (group.HasMembers()) consumer_.RemoveMember(group, group.consumer()->members.begin()->first);
   consumer_.AfterRemoval(group);
@@ -378,7 +384,7 @@ void OffsetRequests::DropOrphans() { EraseGone(std::bind_front(&OffsetRequests::
 // ---- expiry (KIP-211) ----
 
 bool OffsetRequests::Expired(const Group& group, const PartitionName& partition, const CommittedOffset& offset) const {
-  if (group.offsets.HasPending(partition) || IsSubscribedTo(group, partition.first)) return false;
+  if (group.offsets.HasPending(partition) || group.IsSubscribedTo(partition.first)) return false;
   if (offset.expire_time) return *offset.expire_time <= core_.now.wall;
   WallTime base = offset.commit_time;
   const auto* const classic = std::get_if<ClassicGroup>(&group.state);

@@ -26,6 +26,13 @@ void RenewMembership(Core& core, const std::string& name, const ShareGroup& grou
   for (const auto& [id, value] : group.members) core.EmitAgain(ShareMemberRecord{name, id, value});
 }
 
+void RenewMembership(Core& core, const std::string& name, const std::unique_ptr<FeatureGroup>& group) {
+  for (EncodedRecord& record : group->Records()) {
+    core.Split(*core.Find(name));
+    core.EmitEncoded(std::move(record));
+  }
+}
+
 }  // namespace
 
 // Offsets that a transaction may replace stay as they are: written anew they would count as the later ones. If it

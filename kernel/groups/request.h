@@ -3,6 +3,7 @@
 // the one to the other; where an answer differs by request version, the request says which version.
 #pragma once
 
+#include <any>
 #include <array>
 #include <cstdint>
 #include <functional>
@@ -213,9 +214,9 @@ struct DeleteGroupsReply {
   std::vector<Group> groups;
 };
 
-inline constexpr std::array<std::string_view, 6> kGroupStates = {"Empty",  "PreparingRebalance", "CompletingRebalance",
-                                                                 "Stable", "Assigning",          "Reconciling"};
-inline constexpr std::array<std::string_view, 3> kGroupTypes = {"classic", "consumer", "share"};
+inline constexpr std::array<std::string_view, 7> kGroupStates = {
+    "Empty", "PreparingRebalance", "CompletingRebalance", "Stable", "Assigning", "Reconciling", "NotReady"};
+inline constexpr std::array<std::string_view, 4> kGroupTypes = {"classic", "consumer", "share", "streams"};
 
 // Every coordinator gets a copy.
 struct ListGroups {
@@ -382,6 +383,18 @@ struct DeleteShareOffsets {
   std::set<std::string> topics = {};
 };
 
+// ---- groups of other types (group_type.h) ----
+
+struct FeatureRequest {
+  std::string_view type;  // GroupType::name
+  std::any body;
+};
+struct FeatureReply {
+  GroupError error = GroupError::kNone;  // the coordinator's own, such as kNotCoordinator; then there is no body
+  std::any body = {};
+  size_t bytes = 0;  // of the body, if it can be large
+};
+
 // ---- what the broker itself tells ----
 
 // The offsets that a link has read at its source; see copied_offset.h.
@@ -430,12 +443,12 @@ using Request =
     std::variant<Tick, JoinGroup, SyncGroup, Heartbeat, LeaveGroup, OffsetCommit, TxnOffsetCommit, EndTransaction,
                  OffsetFetch, OffsetDelete, DeleteGroups, ListGroups, DescribeGroups, ConsumerGroupHeartbeat,
                  ConsumerGroupDescribe, TopicDeleted, DropOrphans, Renew, ShareGroupHeartbeat, ShareGroupDescribe,
-                 ShareOffsets, SharesReported, AlterShareOffsets, DeleteShareOffsets, CopyOffsets>;
+                 ShareOffsets, SharesReported, AlterShareOffsets, DeleteShareOffsets, CopyOffsets, FeatureRequest>;
 
 using Response = std::variant<JoinGroupReply, SyncGroupReply, HeartbeatReply, LeaveGroupReply, OffsetCommitReply,
                               EndTransactionReply, OffsetFetchReply, OffsetDeleteReply, DeleteGroupsReply,
                               ListGroupsReply, DescribeGroupsReply, ConsumerGroupHeartbeatReply,
-                              ConsumerGroupDescribeReply, ShareOffsetsReply, CopyOffsetsReply>;
+                              ConsumerGroupDescribeReply, ShareOffsetsReply, CopyOffsetsReply, FeatureReply>;
 
 // The same kind of answer, saying that it failed: for a response whose records were not committed.
 Response Failed(const Response& response, GroupError error);

@@ -12,6 +12,8 @@
 
 namespace chronik::groups {
 
+inline constexpr std::string_view kShareType = "share";
+
 size_t BytesOf(const std::string& id, const ShareMemberValue& member);
 
 struct ShareGroup {

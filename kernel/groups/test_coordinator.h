@@ -59,8 +59,7 @@ class TestTopics : public Topics {
 
 class TestCoordinator {
  public:
-  explicit TestCoordinator(Options options = {}, MakeGroupType share_type = {})
-      : options_(options), share_type_(std::move(share_type)) {
+  explicit TestCoordinator(Options options = {}, GroupTypes types = {}) : options_(options), types_(std::move(types)) {
     Begin();
   }
 
@@ -160,7 +159,7 @@ class TestCoordinator {
  private:
   std::unique_ptr<Coordinator> Make() {
     return std::make_unique<Coordinator>(
-        options_, topics, [this] { return "u" + std::to_string(++last_uuid_); }, share_type_);
+        options_, topics, [this] { return "u" + std::to_string(++last_uuid_); }, types_);
   }
 
   static void Replay(Coordinator& to, const Append& append) {
@@ -299,7 +298,7 @@ class TestCoordinator {
   }
 
   const Options options_;
-  const MakeGroupType share_type_;
+  const GroupTypes types_;
   Now now_{Instant(1h), WallTime(Milliseconds(1700000000000))};
   Duration wall_rest_{0};
   std::unique_ptr<Coordinator> coordinator_;

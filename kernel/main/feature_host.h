@@ -8,7 +8,8 @@
 //   - an observer of requests, and the sink of events (api/request_observer.h, base/event.h).
 // Its settings and kinds of plugins are declared before that (features/schema.h), and a restore has
 // restorer.h.
-// Stored formats are no extension point. Every replica, the restore and the offline tools must read all of them.
+// Stored formats are no extension point. Every replica, the restore and the offline tools must read all of them. The
+// exception is the membership of a FeatureGroup, whose records any other reader may skip (KIP-915).
 #pragma once
 
 #include <functional>

@@ -135,7 +135,7 @@ std::optional<ShareProtocol::BeatReply> ShareProtocol::Refusal(const ShareGroupH
   Group* const group = orders_.Find(request.group);
   const GroupError of_name = orders_.CheckName(request.group);
   if (of_name == kInvalidGroupId) return ShareRefusal(of_name, "the group id is longer than 1000 bytes");
-  if (of_name == kGroupIdNotFound) return ShareRefusal(of_name, "a consumer group has this id");
+  if (of_name == kGroupIdNotFound) return ShareRefusal(of_name, "a group of another type has this id");
   if (group == nullptr && !joins) return ShareRefusal(kGroupIdNotFound, "there is no such share group");
   if (of_name != kNone) return ShareRefusal(of_name, "this coordinator takes no more groups (broker.max_groups)");
 

@@ -18,10 +18,14 @@ class ShareProtocol final : public GroupType {
     return std::make_unique<ShareProtocol>(core, topics);
   }
 
+  std::string_view name() const override { return kShareType; }
   void Start(Group& group) override;
   void Step(uint64_t token, const Request& request) override;
   void Wake(Group& group, Output& output) override;
-  void Delete(Group& group) override { orders_.DeleteGroup(group); }
+  bool Delete(Group& group) override {
+    orders_.DeleteGroup(group);
+    return true;
+  }
 
  private:
   using BeatReply = ConsumerGroupHeartbeatReply;

@@ -33,7 +33,7 @@ struct ShareGroupTest : testing::Test {
     Report(Orders());
   }
 
-  TestCoordinator c{{}, &ShareProtocol::Make};
+  TestCoordinator c{{}, {&ShareProtocol::Make}};
 };
 
 TEST_F(ShareGroupTest, APartitionIsAssignedOnceItHasStarted) {
