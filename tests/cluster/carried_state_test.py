@@ -6,7 +6,9 @@ applications stop only where the manual says so.
 """
 
 import contextlib
+import faulthandler
 import shutil
+import signal
 import threading
 import unittest
 
@@ -14,32 +16,57 @@ from archive_sinks import DirectorySink
 from chronik_process import Chronikd, deadline_for, wait_until
 from cluster.archive_test import new_consumer, settings
 from cluster_nodes import Cluster, ClusterTest, Writer, admin, await_healthy, ctl, read_all
-from link_pair import CONFIG, bound, committed
+from link_pair import CONFIG, ask, bound, committed
 from share_members import ACCEPT, REJECT, ShareMember
 
 STOPPED_AT, JOBS_DONE = 7, 4
+CASE_SECONDS = 120
+
+
+@contextlib.contextmanager
+def time_limit(seconds):
+    """Ends any wait with the stacks of all threads. A call into a client library ignores the alarm, so the process then exits."""
+    def fail(*_):
+        faulthandler.dump_traceback()
+        raise AssertionError(f"the case has not ended within {seconds} s")
+    signal.signal(signal.SIGALRM, fail)
+    signal.alarm(seconds)
+    faulthandler.dump_traceback_later(seconds + 60, exit=True)
+    try:
+        yield
+    finally:
+        signal.alarm(0)
+        faulthandler.cancel_dump_traceback_later()
 
 
 class Billing(threading.Thread):
     """A consumer group with its defaults, so a lost offset makes it skip to the end."""
 
-    def __init__(self, addresses, seen):
+    def __init__(self, node, seen):
         super().__init__(daemon=True)
-        self.consumer = new_consumer(addresses, "billing", {
+        self.consumer = new_consumer(node.address, "billing", {
             "auto.offset.reset": "latest", "enable.auto.commit": True, "auto.commit.interval.ms": 100,
             "topic.metadata.refresh.interval.ms": 500, "reconnect.backoff.max.ms": 200})
-        self.seen, self.stopping = seen, False
+        self.node, self.seen, self.stopping, self.closing = node, seen, False, False
         self.consumer.subscribe(["t"])
         self.start()
 
     def run(self):
         while not self.stopping:
             self.seen.update(record.value() for record in self.consumer.consume(100, 0.1) if not record.error())
+        self.closing = True
         self.consumer.close()
 
+    def has_left(self):
+        [group] = ask(self.node, "DescribeGroups", 5, groups=["billing"])["groups"]
+        return group["error_code"] == 0 and group["group_state"] == "Empty"
+
     def stop(self):
-        self.stopping = True
-        self.join()
+        """Waits until the consumer has committed and left. close() itself never returns in librdkafka 2.0.2 if the consumer
+        has seen its topic deleted: it leaks the partition, and waits for that when it frees its threads (its issue 4362)."""
+        if not self.stopping:
+            self.stopping = True
+            wait_until(lambda: self.closing and self.has_left(), 60, "the consumer leaves its group")
 
 
 def leads_alone(row):
@@ -83,7 +110,7 @@ class Story(ClusterTest):
         self.starts += 1
         self.writer = Writer(self.node.address, "t", size=10 + self.starts)  # the size tells the runs apart
         self.await_records()
-        self.billing = Billing(self.node.address, self.seen)
+        self.billing = Billing(self.node, self.seen)
         self.addCleanup(self.billing.stop)
         wait_until(lambda: self.writer.acked[0] in self.seen, 60, "the consumer reads")
 
@@ -207,6 +234,7 @@ KINDS_OF_STATE = [producer_loses_and_repeats_nothing, running_group_skips_nothin
 
 class CarriedState(unittest.TestCase):
     def check(self, procedure):
+        self.enterContext(time_limit(deadline_for(CASE_SECONDS)))
         story = Story()
         self.addCleanup(story.doCleanups)
         procedure(story)
