@@ -11,6 +11,7 @@
 #include "kernel/cluster/rpc.h"
 #include "kernel/coordinator/group_host.h"
 #include "kernel/coordinator/txn_host.h"
+#include "kernel/metadata/deletion_attempt.h"
 #include "kernel/metadata/topic_restore.h"
 
 namespace chronik::undelete {
@@ -80,14 +81,8 @@ Reports FlushAll(const partition::ShardState& shard, const metadata::MetadataIma
   return reports;
 }
 
-// Followers are frozen too, because one may be elected before the deletion is committed.
-void Freeze(const partition::ShardState& shard, GroupId group) {
-  if (partition::Partition* const replica = shard.Find(group))
-    replica->context().frozen_until = shard.executor.Now() + kOrderLifetime;
-}
-
 // A coordinator acknowledges a commit before it writes the markers, so an open transaction may be a committed one.
-Report ArchiveFrozen(partition::Partition& leader) {
+Report ArchiveFrozen(partition::Partition& leader, uint64_t attempt) {
   partition::PartitionContext& context = leader.context();
   Report report = Flush(leader);
   if (report.archived.complete && context.last_stable_offset() < report.end) {
@@ -96,6 +91,10 @@ Report ArchiveFrozen(partition::Partition& leader) {
     for (const auto& producer : context.state.producers().Describe()) {
       if (producer.open_since) report.open_transactions.insert(producer.producer_id);
     }
+  }
+  if (report.archived.complete && context.state.frozen_for() < attempt) {
+    report.archived.complete = false;
+    report.problem = "its replicas have not stored the freeze";
   }
   report.has_only_copy = leader.replica().high_watermark() > std::max(report.archived.end, context.log_start_offset());
   for (const archive::Chunk& chunk : leader.archive().manifest().chunks) {
@@ -129,9 +128,10 @@ PartitionRefill::Source SourceOf(const metadata::MetadataImage& image, const met
 
 }  // namespace
 
-LeaderAgent::LeaderAgent(controller::Controller& controller, const broker::Broker& broker)
+LeaderAgent::LeaderAgent(controller::Controller& controller, const broker::Broker& broker, Freezer& freezer)
     : controller_(controller),
       context_(controller.context()),
+      freezer_(freezer),
       coordinators_(context_, broker.groups, broker.transactions),
       refills_(context_.shards.size()) {
   cluster::Serve<Order, Reports>(
@@ -201,14 +201,18 @@ Reports LeaderAgent::CarryOut(const Order& order, const partition::ShardState& s
   if (!topic) return reports;
   const metadata::KeptTopicPtr source = metadata::RestoreSourceOf(image, topic->configs);
   Refills& refills = refills_[shard.id.value];
+  // A node writes a new format only once it has seen the cluster version itself.
+  const bool freezes = order.kind == Order::Kind::kFreezeAndArchive &&
+                       (order.attempt == 0 || image.cluster_version() >= metadata::kDeletionAttemptVersion);
   for (size_t i = 0; i < topic->partitions.size(); ++i) {
     const GroupId group = topic->partitions[i].group;
-    if (order.kind == Order::Kind::kFreezeAndArchive) Freeze(shard, group);
+    if (partition::Partition* const replica = shard.Find(group); replica != nullptr && freezes)
+      freezer_.Freeze(*replica, order.attempt);
     partition::Partition* const leader = FindLeader(shard, group);
     if (leader == nullptr) {
       refills.erase(group);
     } else if (order.kind == Order::Kind::kFreezeAndArchive) {
-      reports.by_group[group] = ArchiveFrozen(*leader);
+      reports.by_group[group] = ArchiveFrozen(*leader, order.attempt);
     } else if (leader->context().state.copy().value_or(link::CopyState()).sealed) {
       refills.erase(group);
       reports.by_group[group] = ArchiveRestored(*leader);

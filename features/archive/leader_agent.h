@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "features/archive/coordinator_agent.h"
+#include "features/archive/freezer.h"
 #include "features/archive/messages.h"
 #include "features/archive/partition_refill.h"
 #include "kernel/broker/broker.h"
@@ -16,7 +17,7 @@ namespace chronik::undelete {
 
 class LeaderAgent {
  public:
-  LeaderAgent(controller::Controller& controller, const broker::Broker& broker);
+  LeaderAgent(controller::Controller& controller, const broker::Broker& broker, Freezer& freezer);
 
   // Shard 0. The reports lack the partitions whose leaders do not answer.
   void AskLeaders(const Order& order, Callback<Reports> done);
@@ -39,6 +40,7 @@ class LeaderAgent {
 
   controller::Controller& controller_;
   controller::Context& context_;
+  Freezer& freezer_;
   CoordinatorAgent coordinators_;
   std::vector<Refills> refills_;  // by shard
 };

@@ -23,6 +23,7 @@ void Write(WireWriter& out, const Order& message) {
   out.Put(static_cast<uint8_t>(message.kind));
   out.Put(message.topic);
   if (message.kind == Order::Kind::kAbortTransactions) PutIds(out, message.producers);
+  if (message.kind == Order::Kind::kFreezeAndArchive && message.attempt > 0) out.Put(message.attempt);
   if (!message.concerns_groups()) return;
   out.PutCount(message.ends.size());
   for (const auto& [partition, end] : message.ends) {
@@ -36,6 +37,8 @@ void Read(WireReader& in, Order& message) {
   message = {static_cast<Order::Kind>(in.Take<uint8_t>()), in.TakeTopicId()};
   if (message.kind > Order::Kind::kLowerOffsets) in.Fail();
   if (message.kind == Order::Kind::kAbortTransactions) message.producers = TakeIds<ProducerId>(in);
+  if (message.kind == Order::Kind::kFreezeAndArchive && in.left() > 0) message.attempt = in.Take<uint64_t>();
+  if (message.attempt > INT64_MAX) in.Fail();
   if (!message.concerns_groups()) return;
   for (size_t left = in.TakeCount(in.left(), sizeof(Offset)); left > 0; --left) {
     Offset& end = message.ends[in.TakeId<PartitionId>()];

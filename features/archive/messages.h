@@ -15,8 +15,8 @@
 
 namespace chronik::undelete {
 
-// It concerns the partitions that the receiver leads, and a freeze also those that it follows. It lasts for
-// kOrderLifetime, so the sender repeats it, and nothing has to be undone if the sender dies.
+// It concerns the partitions that the receiver leads. It lasts for kOrderLifetime, so the sender repeats it, and has
+// nothing to undo. See freezer.h for the end of a freeze.
 struct Order {
   enum class Kind : uint8_t {
     kReport,
@@ -35,6 +35,7 @@ struct Order {
   std::map<PartitionId, Offset> ends = {};
   std::set<GroupId> finished = {};  // partitions of __consumer_offsets that have carried it out, and are left alone
   std::set<ProducerId> producers = {};
+  uint64_t attempt = 0;  // for kFreezeAndArchive; 0 before cluster version 5
 
   bool concerns_groups() const { return kind >= Kind::kListOffsets; }
 };

@@ -4,13 +4,14 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
-#include <memory>
 #include <utility>
 
 #include "features/archive/backup_search.h"
 #include "features/archive/plan.h"
 #include "kernel/base/log.h"
+#include "kernel/metadata/deletion_attempt.h"
 #include "kernel/metadata/deletion_guard.h"
+#include "kernel/metadata/link.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/metadata/topic_restore.h"
 
@@ -20,13 +21,14 @@ namespace {
 // The producers are stopped meanwhile, so a deletion does not wait for the sink without end.
 constexpr std::chrono::seconds kUploadPatienceMin{5};
 constexpr std::chrono::milliseconds kUploadPoll{50};
-constexpr std::chrono::seconds kFreezeRenewal = kOrderLifetime / 4;
 constexpr std::chrono::seconds kRequestTimeout{10};
 
 }  // namespace
 
 Service::Service(broker::BrokerNode& node)
-    : controller_(node.controller()), context_(controller_.context()), agent_(controller_, node.on(ShardId(0))) {
+    : controller_(node.controller()),
+      context_(controller_.context()),
+      agent_(controller_, node.on(ShardId(0)), freezer_) {
   controller_.recovery().SetSequel(std::bind_front(&OffsetLowering::Run, &lowering_));
   if (context_.settings.archive.keep_deleted == Duration(0)) return;
   controller_.topics().SetDeleter(
@@ -63,7 +65,11 @@ void Service::Delete(Deletion deletion) {
   }
   if (metadata::TopicLinkOf(topic->configs).restores())
     return controller_.metadata().Propose(metadata::DeleteTopic{topic->id}, deletion.timeout, std::move(deletion.done));
-  agent_.AskLeaders({Order::Kind::kFreezeAndArchive, topic->id},
+  const uint64_t attempt = deletion.attempt.value_or(metadata::CurrentDeletionAttempt(*image, *topic));
+  if (const Status open = metadata::CheckNotAbandoned(*topic, attempt); !open.ok())
+    return StartOver(std::move(deletion), open.error());
+  deletion.attempt = attempt;
+  agent_.AskLeaders({.kind = Order::Kind::kFreezeAndArchive, .topic = topic->id, .attempt = attempt},
                     [this, topic, deletion = std::move(deletion)](const Reports& reports) mutable {
                       OnArchived(std::move(deletion), topic, reports);
                     });
@@ -72,6 +78,13 @@ void Service::Delete(Deletion deletion) {
 void Service::Retry(Deletion deletion) {
   context_.executor.Schedule(kUploadPoll,
                              [this, deletion = std::move(deletion)]() mutable { Delete(std::move(deletion)); });
+}
+
+// With little time left, a partition that is only not frozen yet would pass for one that is down.
+void Service::StartOver(Deletion deletion, const Error& cause) {
+  if (context_.executor.Now() >= deletion.aborts_at) return deletion.done(cause);
+  deletion.attempt.reset();
+  Retry(std::move(deletion));
 }
 
 void Service::OnArchived(Deletion deletion, const metadata::TopicPtr& topic, const Reports& reports) {
@@ -89,36 +102,38 @@ void Service::OnArchived(Deletion deletion, const metadata::TopicPtr& topic, con
   }
   if (!keeps_all) return DeleteAndKeep(std::move(deletion), *topic, reports);
   if (const Status archived = CheckArchived(*topic, reports); !archived.ok()) return deletion.done(archived.error());
-  if (deletion.noted) return DeleteAndKeep(std::move(deletion), *topic, reports);
   agent_.AskCoordinators({Order::Kind::kListOffsets, topic->id}, [this, topic, reports, deletion = std::move(deletion)](
                                                                      const Result<GroupOffsets>& offsets) mutable {
-    NoteOffsets(std::move(deletion), *topic, reports, offsets);
+    NoteOffsets(std::move(deletion), topic, reports, offsets);
   });
 }
 
-// The leaders are asked again afterwards: meanwhile one may have restarted, forgotten the freeze and taken records.
-void Service::NoteOffsets(Deletion deletion, const metadata::Topic& topic, const Reports& reports,
+void Service::NoteOffsets(Deletion deletion, const metadata::TopicPtr& topic, const Reports& reports,
                           const Result<GroupOffsets>& offsets) {
   if (!context_.serving()) return deletion.done(controller::ShuttingDown());
   if (!offsets.ok() && context_.executor.Now() < deletion.deadline) return Retry(std::move(deletion));
   const Result<metadata::ConfigMap> configs = offsets.ok() ? ConfigsOf(*offsets) : offsets.error();
   if (!configs.ok())
-    CHRONIK_LOG(kWarn) << "topic '" << topic.name << "' is kept without its groups: " << configs.error().message;
-  const metadata::SetTopicConfigs notes = NotesFor(topic, reports, configs.ok() ? *configs : metadata::ConfigMap());
-  deletion.noted = true;
-  if (notes.set.empty() && notes.remove.empty()) return Delete(std::move(deletion));
+    CHRONIK_LOG(kWarn) << "topic '" << topic->name << "' is kept without its groups: " << configs.error().message;
+  const metadata::SetTopicConfigs notes = NotesFor(*topic, reports, configs.ok() ? *configs : metadata::ConfigMap());
+  if (notes.set.empty() && notes.remove.empty()) return DeleteAndKeep(std::move(deletion), *topic, reports);
   const Duration timeout = deletion.timeout;
-  controller_.metadata().Propose(notes, timeout,
-                                 [this, deletion = std::move(deletion)](const Result<metadata::Effect>& noted) mutable {
-                                   if (!noted.ok()) return deletion.done(noted);
-                                   Delete(std::move(deletion));
-                                 });
+  controller_.metadata().Propose(
+      notes, timeout,
+      [this, topic, reports, deletion = std::move(deletion)](const Result<metadata::Effect>& noted) mutable {
+        if (!noted.ok()) return deletion.done(noted);
+        DeleteAndKeep(std::move(deletion), *topic, reports);
+      });
 }
 
 void Service::DeleteAndKeep(Deletion deletion, const metadata::Topic& topic, const Reports& reports) {
   const WallTime now = context_.executor.WallNow();
   metadata::DeleteAndKeepTopic command{
-      topic.id, now, now + std::chrono::ceil<WallTime::duration>(context_.settings.archive.keep_deleted), {}};
+      topic.id,
+      now,
+      now + std::chrono::ceil<WallTime::duration>(context_.settings.archive.keep_deleted),
+      {},
+      deletion.attempt.value_or(0)};
   std::string problem;
   for (const metadata::Partition& partition : topic.partitions) {
     const Report report = reports.Of(partition.group);
@@ -128,24 +143,13 @@ void Service::DeleteAndKeep(Deletion deletion, const metadata::Topic& topic, con
   }
   if (!problem.empty())
     CHRONIK_LOG(kWarn) << "topic '" << topic.name << "' is deleted with an incomplete archive: " << problem;
-  auto proposal = std::make_shared<TopicId>(topic.id);
-  KeepFrozen(proposal);
+  const Duration timeout = deletion.timeout;
   controller_.metadata().Propose(
-      command, deletion.timeout,
-      [proposal = std::move(proposal), done = std::move(deletion.done)](Result<metadata::Effect> effect) mutable {
-        proposal.reset();
-        done(std::move(effect));
+      command, timeout, [this, command, deletion = std::move(deletion)](Result<metadata::Effect> effect) mutable {
+        const metadata::TopicPtr left = context_.serving() ? context_.state().image->FindTopic(command.id) : nullptr;
+        const Status possible = left ? metadata::CheckDeletionAttempt(*left, command) : Status();
+        possible.ok() ? deletion.done(std::move(effect)) : StartOver(std::move(deletion), possible.error());
       });
-}
-
-// Renews the freeze while `proposal` lives, because an election of the metadata's leader may outlast it.
-void Service::KeepFrozen(std::weak_ptr<const TopicId> proposal) {
-  context_.executor.Schedule(kFreezeRenewal, [this, proposal = std::move(proposal)] {
-    const auto topic = proposal.lock();
-    if (!topic || !context_.serving()) return;
-    agent_.AskLeaders({Order::Kind::kFreezeAndArchive, *topic}, [](const auto&) {});
-    KeepFrozen(proposal);
-  });
 }
 
 // WithCurrentImage would write to the metadata, so that each call found a change that is not archived.

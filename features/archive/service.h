@@ -7,10 +7,14 @@
 //   purge    removes the entry, so that the sweep of the archive deletes the objects
 //
 // A restore copies, so the new topic is an ordinary one: it is compacted, and does not depend on the deleted one.
-// Reader's order: metadata/kept_topic.h, messages.h, leader_agent.h, refill_entries.h, coordinator_agent.h,
-// restore_supervisor.h.
+// Reader's order: metadata/kept_topic.h, metadata/deletion_attempt.h, messages.h, leader_agent.h, freezer.h,
+// refill_entries.h, coordinator_agent.h, restore_supervisor.h.
 #pragma once
 
+#include <cstdint>
+#include <optional>
+
+#include "features/archive/freezer.h"
 #include "features/archive/leader_agent.h"
 #include "features/archive/offset_lowering.h"
 #include "features/archive/requests.h"
@@ -20,13 +24,18 @@
 
 namespace chronik::undelete {
 
-// Shard 0 only, but for OnClosing.
+// Shard 0 only, but for the events of partitions.
 class Service final : public broker::Service {
  public:
   explicit Service(broker::BrokerNode& node);
 
   std::string_view name() const override { return "archive"; }
-  void OnClosing(GroupId group) override { agent_.OnClosing(group); }
+  void OnReady(GroupId group) override { freezer_.OnReady(group); }
+  void OnLeadershipLost(GroupId group) override { freezer_.Forget(group); }
+  void OnClosing(GroupId group) override {
+    freezer_.Forget(group);
+    agent_.OnClosing(group);
+  }
   void OnImage(const metadata::MetadataImage& image, const metadata::Effect* effect) override {
     supervisor_.OnImage(image, effect);
   }
@@ -46,22 +55,23 @@ class Service final : public broker::Service {
     Instant deadline;   // of the uploads
     Duration timeout;
     Callback<Result<metadata::Effect>> done;
-    bool noted = false;  // the groups' offsets are in the topic's configs
+    std::optional<uint64_t> attempt = {};  // from the first order on
   };
 
   void Delete(Deletion deletion);
   void Retry(Deletion deletion);
   void OnArchived(Deletion deletion, const metadata::TopicPtr& topic, const Reports& reports);
-  void NoteOffsets(Deletion deletion, const metadata::Topic& topic, const Reports& reports,
+  void NoteOffsets(Deletion deletion, const metadata::TopicPtr& topic, const Reports& reports,
                    const Result<GroupOffsets>& offsets);
   void DeleteAndKeep(Deletion deletion, const metadata::Topic& topic, const Reports& reports);
-  void KeepFrozen(std::weak_ptr<const TopicId> proposal);
+  void StartOver(Deletion deletion, const Error& cause);
   void BeginRestore(const model::NewTopic& topic, const metadata::KeptTopicPtr& source,
                     Callback<Result<metadata::KeptTopicPtr>> done);
   void WithCurrentImage(Callback<Result<metadata::ImagePtr>> work);
 
   controller::Controller& controller_;
   controller::Context& context_;
+  Freezer freezer_{controller_};
   LeaderAgent agent_;
   OffsetLowering lowering_{context_, agent_};
   RestoreSupervisor supervisor_{controller_, agent_};

@@ -2,6 +2,7 @@
 // Goal: a deleted topic comes back whole, or the operator hears what is missing. (B26)
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <optional>
 
 #include "features/archive/service.h"
@@ -36,6 +37,40 @@ class UndeleteTest : public ArchiveFixture {
              At(2).on(ShardId(0)).topics.DeleteTopics({{ref_.topic}}, std::chrono::seconds(9), done);
            })
         .front();
+  }
+  // Returns while node 2 waits for the first upload.
+  std::shared_ptr<model::Errors> BeginDeletion() {
+    fate_ = [](Call) { return sink::TestSink::Fate{.delay = std::chrono::seconds(3)}; };
+    auto errors = std::make_shared<model::Errors>();
+    At(2).on(ShardId(0)).topics.DeleteTopics({{ref_.topic}}, std::chrono::seconds(60), [errors](model::Errors said) {
+      *errors = std::move(said);
+    });
+    threads_.Advance(std::chrono::milliseconds(100));
+    return errors;
+  }
+  // Node 3 acknowledges records without the others.
+  void CreateOnNode3() {
+    ref_ = CreateOn("t", {NodeId(3)}, {{"min.insync.replicas", "1"}});
+    Until([&] { return Leader(2, "t", 0) == 3; });
+    Write(5, 3);
+  }
+  // Until node 2 has heard that node 3 has archived the partition, and has proposed the deletion.
+  void AwaitProposal() {
+    fate_ = nullptr;
+    AwaitArchived(3);
+  }
+  // The metadata commits nothing meanwhile.
+  void HoldDisksOf1And2(bool held) {
+    for (const uint64_t node : {1, 2}) nodes_.at(node)->disk_thread.Hold(held);
+  }
+  void ExpectFrozen(uint64_t leader) {
+    const model::ProduceOutcome late = Produce(leader, ref_, "late");
+    EXPECT_EQ(late.error ? late.error->message : "acknowledged", "the topic is being deleted");
+  }
+  // Retries one record, as a producer does.
+  void WriteOnceThawed(uint64_t leader) {
+    Until([&] { return !Produce(leader, ref_, ValueAt(end_)).error; });
+    ++end_;
   }
   Result<metadata::KeptTopicPtr> Restore(const std::string& as, const metadata::ConfigMap& configs = {}) {
     return Await<Result<metadata::KeptTopicPtr>>(
@@ -191,7 +226,7 @@ TEST_F(UndeleteTest, ADeletionDuringAnOutageNeedsTheRecordsToBeGivenUp) {
   EXPECT_FALSE(Delete());
 }
 
-// The deletion is refused here, so that its freeze can be watched until it expires.
+// The deletion is refused here, so that its freeze can be watched until it ends.
 TEST_F(UndeleteTest, ALeaderThatIsElectedDuringADeletionTakesNoRecords) {
   StartAll();
   Create();
@@ -199,11 +234,76 @@ TEST_F(UndeleteTest, ALeaderThatIsElectedDuringADeletionTakesNoRecords) {
   Write(5);
   ASSERT_TRUE(Delete());
   ASSERT_TRUE(Transfer(1, "t", 0, 2).ok());
-  const model::ProduceOutcome late = Produce(2, ref_, "late");
-  ASSERT_TRUE(late.error);
-  EXPECT_EQ(late.error->message, "the topic is being deleted");
+  ExpectFrozen(2);
   threads_.Advance(undelete::kOrderLifetime);
   Write(1, 2);
+}
+
+TEST_F(UndeleteTest, ClusterVersion4FreezesFollowersInMemory) {
+  highest_version_ = 4;
+  StartAll();
+  Create();
+  Write(5);
+  BeginDeletion();
+  Stop(2);
+  ASSERT_TRUE(Transfer(1, "t", 0, 3).ok());
+  ExpectFrozen(3);
+  threads_.Advance(undelete::kOrderLifetime);
+  Write(1, 3);
+}
+
+TEST_F(UndeleteTest, ALeaderThatHearsNothingOfASlowDeletionTakesNoRecords) {
+  StartAll();
+  CreateOnNode3();
+  BeginDeletion();
+  HoldDisksOf1And2(true);
+  AwaitProposal();
+  CutOff(3);
+  HoldDisksOf1And2(false);
+  Until([&] { return !At(2).on(ShardId(0)).cluster.image()->FindTopic("t"); });
+  threads_.Advance(3 * undelete::kOrderLifetime);
+  ExpectFrozen(3);
+  Reconnect(3);
+  threads_.Advance(std::chrono::seconds(2));
+  ASSERT_TRUE(Restore("").ok());
+  ExpectRestored("t");
+}
+
+TEST_F(UndeleteTest, ADeletionThatIsProposedTooLateStartsOver) {
+  StartAll();
+  CreateOnNode3();
+  const auto errors = BeginDeletion();
+  // The metadata has no leader, so node 2 holds its proposal back.
+  CutOff(1);
+  HoldDisksOf1And2(true);
+  AwaitProposal();
+  CutOff(2);
+  network_.Heal(NodeId(1), NodeId(3));
+  HoldDisksOf1And2(false);
+  WriteOnceThawed(3);
+  Reconnect(2);
+  Until([&] { return !errors->empty(); });
+  ASSERT_FALSE(errors->front()) << *errors->front();
+  ASSERT_TRUE(Restore("").ok());
+  ExpectRestored("t");
+}
+
+TEST_F(UndeleteTest, AFreezeOutlastsRestartsAndEndsWithoutItsDeletion) {
+  snapshot_after_entries_ = 1;
+  StartAll();
+  Create();
+  Write(5);
+  BeginDeletion();
+  for (const uint64_t node : {2, 1, 3}) Stop(node);
+  fate_ = nullptr;
+  StartAll();
+  uint64_t leader = 0;
+  Until([&] { return (leader = Leader(2, "t", 0)) != 0 && ReplicaAt(leader).is_ready(); });
+  ExpectFrozen(leader);
+  WriteOnceThawed(leader);
+  ASSERT_FALSE(Delete());
+  ASSERT_TRUE(Restore("").ok());
+  ExpectRestored("t");
 }
 
 TEST_F(UndeleteTest, ClusterVersion4MarksADeletionDuringAnOutageIncomplete) {

@@ -10,6 +10,7 @@
 
 #include "kernel/base/mutation.h"
 #include "kernel/metadata/datacenters.h"
+#include "kernel/metadata/deletion_attempt.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/link_claims.h"
@@ -312,6 +313,7 @@ struct Applier {
   Result<Applied> operator()(const DeleteAndKeepTopic& c) const {
     Result<Applied> deleted = (*this)(DeleteTopic{c.id});
     if (!deleted.ok()) return deleted;
+    CHRONIK_RETURN_IF_ERROR(CheckDeletionAttempt(*image.FindTopic(c.id), c));
     ImageEditor editor(*deleted->image);
     editor.PutKeptTopic(KeptFrom(*image.FindTopic(c.id), c));
     return Applied{editor.Publish(), deleted->effect};

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include "kernel/metadata/client_wire.h"
 #include "kernel/metadata/command_wire.h"
+#include "kernel/metadata/deletion_attempt.h"
 #include "kernel/metadata/long_names.h"
 #include "kernel/metadata/topic_name.h"
 
@@ -46,6 +47,7 @@ enum class CommandType : uint16_t {
   kRenewReplicas = 27,
   kDeleteAndKeepTopic = 28,
   kPurgeTopic = 29,
+  kDeleteFrozenTopic = 30,  // DeleteAndKeepTopic, and then its attempt
 };
 
 constexpr size_t kMinStringBytes = sizeof(uint32_t);
@@ -254,7 +256,7 @@ struct FieldWriter {
     }
   }
   void operator()(const DeleteAndKeepTopic& c) const {
-    Head(CommandType::kDeleteAndKeepTopic);
+    Head(c.attempt == 0 ? CommandType::kDeleteAndKeepTopic : CommandType::kDeleteFrozenTopic);
     PutDeleteAndKeepTopic(out, c);
   }
   void operator()(const PurgeTopic& c) const {
@@ -517,6 +519,8 @@ Status CheckVersion(const Command& command, ClusterVersion current) {
     return RequireVersion(current, kStoresVersion, "[[stores]]");
   if (std::holds_alternative<RenewArchiveLease>(command))
     return RequireVersion(current, kArchiveLeaseVersion, "taking over the archive");
+  if (const auto* const deletion = std::get_if<DeleteAndKeepTopic>(&command); deletion && deletion->attempt > 0)
+    return RequireVersion(current, kDeletionAttemptVersion, "deleting a frozen topic");
   if (std::holds_alternative<DeleteAndKeepTopic>(command) || std::holds_alternative<PurgeTopic>(command))
     return RequireVersion(current, kKeptTopicVersion, "archive.keep_deleted");
   return {};
@@ -575,6 +579,7 @@ Result<Command> DecodeCommand(ByteView bytes) {
       break;
     case CommandType::kRenewReplicas: command = TakeRenewReplicas(&in); break;
     case CommandType::kDeleteAndKeepTopic: command = TakeDeleteAndKeepTopic(&in); break;
+    case CommandType::kDeleteFrozenTopic: command = TakeDeleteFrozenTopic(&in); break;
     case CommandType::kPurgeTopic: command = PurgeTopic{in.TakeTopicId()}; break;
     default:
       if (!in.ok()) break;

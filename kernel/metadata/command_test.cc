@@ -17,6 +17,7 @@ std::vector<Command> OneOfEach() {
           "t", MakeTopicId(1, 2), {{PartitionId(0), GroupId(7), {NodeId(1), NodeId(2)}}}, {{"a", "b"}}, "User:x"},
       DeleteTopic{MakeTopicId(3, 4)},
       DeleteAndKeepTopic{MakeTopicId(3), WallTime(), WallTime::max(), {{Offset(1), Offset(2), 3, true}}},
+      DeleteAndKeepTopic{MakeTopicId(3), WallTime(), WallTime::max(), {{Offset(1), Offset(2), 3, true}}, 4},
       PurgeTopic{MakeTopicId(3)},
       AddPartitions{MakeTopicId(5, 6), OnBroker1(2, 1)},
       SetTopicConfigs{MakeTopicId(7, 8), {{"c", ""}, {"d", "e"}}, {"f", "g"}},

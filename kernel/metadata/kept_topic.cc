@@ -62,12 +62,20 @@ void PutDeleteAndKeepTopic(WireWriter* out, const DeleteAndKeepTopic& command) {
   out->Put(command.expires_at.time_since_epoch().count());
   out->PutCount(command.archived.size());
   for (const ArchivedRange& range : command.archived) PutArchivedRange(out, range);
+  if (command.attempt > 0) out->Put(command.attempt);
 }
 
 DeleteAndKeepTopic TakeDeleteAndKeepTopic(WireReader* in) {
   DeleteAndKeepTopic command{in->TakeTopicId(), TakeWallTime(in), TakeWallTime(in), {}};
   command.archived.resize(in->TakeCount(kMaxPartitionsPerTopic, kArchivedRangeBytes));
   for (ArchivedRange& range : command.archived) range = TakeArchivedRange(in);
+  return command;
+}
+
+DeleteAndKeepTopic TakeDeleteFrozenTopic(WireReader* in) {
+  DeleteAndKeepTopic command = TakeDeleteAndKeepTopic(in);
+  command.attempt = in->Take<uint64_t>();
+  if (command.attempt == 0) in->Fail();
   return command;
 }
 

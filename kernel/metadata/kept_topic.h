@@ -47,7 +47,8 @@ struct DeleteAndKeepTopic {
   TopicId id;
   WallTime deleted_at;
   WallTime expires_at;
-  std::vector<ArchivedRange> archived;  // by partition; it lacks those that were added meanwhile
+  std::vector<ArchivedRange> archived;  // by partition; without an attempt, it lacks those that were added meanwhile
+  uint64_t attempt = 0;                 // see deletion_attempt.h; 0 before cluster version 5
   friend bool operator==(const DeleteAndKeepTopic&, const DeleteAndKeepTopic&) = default;
 };
 
@@ -63,5 +64,6 @@ void PutKeptTopic(WireWriter* out, const KeptTopic& topic);
 KeptTopic TakeKeptTopic(WireReader* in);
 void PutDeleteAndKeepTopic(WireWriter* out, const DeleteAndKeepTopic& command);
 DeleteAndKeepTopic TakeDeleteAndKeepTopic(WireReader* in);
+DeleteAndKeepTopic TakeDeleteFrozenTopic(WireReader* in);  // one with an attempt
 
 }  // namespace chronik::metadata

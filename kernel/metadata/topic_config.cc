@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/deletion_attempt.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/link.h"
 #include "kernel/metadata/link_cut.h"
@@ -160,6 +161,7 @@ ConfigMap ChangedConfigs(const ConfigMap& before, const SetTopicConfigs& change)
     value = ChangeConfigList(value, list.items, list.remove);
   }
   KeepTopicLink(before, after);
+  KeepAbandonedDeletion(before, after);
   return after;
 }
 
@@ -206,6 +208,7 @@ TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults
   settings.link = TopicLinkOf(configs).phase;
   settings.restoring = TopicLinkOf(configs).restores();
   settings.left_behind = configs.contains(kLeftBehindConfig);
+  settings.abandoned_deletion = AbandonedDeletionOf(configs);
   // The link moves the log start.
   if (IsReadOnly(settings.link) || settings.left_behind) {
     settings.retention_ms = settings.retention_bytes = -1;

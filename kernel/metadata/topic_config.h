@@ -103,9 +103,10 @@ struct TopicSettings {
   int32_t lz4_level = 9;
   int32_t zstd_level = 3;
   LinkPhase link = LinkPhase::kNone;
-  bool restoring = false;    // see topic_restore.h
-  bool left_behind = false;  // see link_cut.h
-  bool validated = false;    // it names a validator
+  bool restoring = false;           // see topic_restore.h
+  bool left_behind = false;         // see link_cut.h
+  bool validated = false;           // it names a validator
+  uint64_t abandoned_deletion = 0;  // see deletion_attempt.h
   friend bool operator==(const TopicSettings&, const TopicSettings&) = default;
 };
 

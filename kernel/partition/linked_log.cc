@@ -46,6 +46,7 @@ std::vector<std::pair<ProducerId, int16_t>> OpenTransactionsOf(const PartitionCo
 }
 
 bool IsFrozen(const PartitionContext& partition) {
+  if (IsFrozenByLog(partition)) return true;
   return partition.frozen_until != Instant::min() && partition.executor.Now() < partition.frozen_until;
 }
 
@@ -118,6 +119,10 @@ void Seal(PartitionContext& partition, Callback<Status> done, bool stores_cut) {
 
 void ReplaceLostSeal(PartitionContext& partition) {
   if (partition.settings.link == metadata::LinkPhase::kPromoted) SealIfDue(partition, [](const Status&) {}, false);
+}
+
+bool IsFrozenByLog(const PartitionContext& partition) {
+  return partition.state.frozen_for() > partition.settings.abandoned_deletion;
 }
 
 Status CheckOpenToClients(const PartitionContext& partition, ByteView batch) {

@@ -25,6 +25,8 @@ void Seal(PartitionContext& partition, Callback<Status> done, bool stores_cut = 
 // Only for a topic that is promoted already, so that no seal without a cut comes before the link's own.
 void ReplaceLostSeal(PartitionContext& partition);
 
+// Whether its log has the freeze of a deletion that may still be committed; see metadata/deletion_attempt.h.
+bool IsFrozenByLog(const PartitionContext& partition);
 // A partition that is being deleted still takes the batches of its open transactions, so that those can end.
 Status CheckOpenToClients(const PartitionContext& partition, ByteView batch);
 // Whether it is certain that no client has written to the log.

@@ -44,7 +44,7 @@ struct PartitionContext {
   uint64_t client_bytes = 0;  // written and read at this leader since the balancer's last sample
   uint64_t produced_bytes = 0;
   uint64_t fetched_bytes = 0;
-  Instant frozen_until = Instant::min();  // it takes no records while it is archived for its deletion
+  Instant frozen_until = Instant::min();  // instead of a kFreeze entry, before cluster version 5
   PartitionSeries elections{metrics.elections(), topic, ref.partition};
   PartitionSeries snapshots{metrics.snapshots(), topic, ref.partition};  // taken or installed
   PartitionSeries installs{metrics.installs(), topic, ref.partition};

@@ -8,6 +8,7 @@
 #include "kernel/base/mutation.h"
 #include "kernel/base/wire.h"
 #include "kernel/partition/entries/copied_log.h"
+#include "kernel/partition/entries/freeze.h"
 #include "kernel/partition/gap_planner.h"
 #include "kernel/partition/log_start.h"
 
@@ -17,11 +18,16 @@ namespace {
 constexpr uint8_t kVersionWithManifest = 2;
 constexpr uint8_t kVersionWithShares = 3;
 constexpr uint8_t kVersionWithCopy = 4;
+constexpr uint8_t kVersionWithFreeze = 6;  // retention_state.cc has 5
 
 }  // namespace
 
 Bytes PartitionState::Encode() const {
   WireWriter out;
+  if (frozen_for_ > 0) {
+    out.Put(kVersionWithFreeze);
+    out.PutRaw(EncodeFreeze(frozen_for_));
+  }
   if (copy_) {
     out.Put(kVersionWithCopy);
     out.PutRaw(link::EncodeCopyState(*copy_));
@@ -43,6 +49,10 @@ Bytes PartitionState::Encode() const {
 
 Result<PartitionState> PartitionState::Decode(ByteView checkpoint) {
   PartitionState state(Offset(0));
+  if (WireReader head(checkpoint); head.Take<uint8_t>() == kVersionWithFreeze) {
+    CHRONIK_RETURN_IF_ERROR(state.ApplyFreeze(head.TakeRaw(kFreezeBytes)));
+    checkpoint = checkpoint.last(head.left());
+  }
   if (WireReader head(checkpoint); head.Take<uint8_t>() == kVersionWithCopy) {
     const auto copy = link::TakeCopyState(head);
     if (!copy.ok()) return copy.error();
@@ -76,6 +86,7 @@ Result<PartitionState::Changes> PartitionState::Apply(const log::Entry& entry, W
   if (kind != raft::EntryKind::kData) producers_.Commit(entry.meta.base_offset);
   if (kind == raft::EntryKind::kArchive) return ApplyArchive(entry);
   if (kind == raft::EntryKind::kShare) CHRONIK_RETURN_IF_ERROR(shares_.Apply(entry.meta.index, entry.body));
+  if (kind == raft::EntryKind::kFreeze) CHRONIK_RETURN_IF_ERROR(ApplyFreeze(entry.body));
   if (kind == raft::EntryKind::kLink) CHRONIK_RETURN_IF_ERROR(ApplyLink(entry));
   if (kind == raft::EntryKind::kLogStart) CHRONIK_RETURN_IF_ERROR(ApplyLogStart(entry));
   if (kind == raft::EntryKind::kData) CHRONIK_RETURN_IF_ERROR(ApplyBatch(entry, now));
@@ -100,6 +111,14 @@ Status PartitionState::ApplyBatch(const log::Entry& entry, WallTime now) {
     producers_.AppendPending(*known);
   }
   producers_end_ = entry.meta.next_offset();
+  return {};
+}
+
+// The order of an earlier attempt may arrive late.
+Status PartitionState::ApplyFreeze(ByteView body) {
+  const auto attempt = DecodeFreeze(body);
+  if (!attempt.ok()) return attempt.error();
+  frozen_for_ = std::max(frozen_for_, *attempt);
   return {};
 }
 
@@ -157,6 +176,7 @@ PartitionState PartitionState::Rewound(Offset log_start, Offset next, std::optio
   state.producers_.TrimTransactions(log_start);
   state.shares_ = shares_;
   state.shares_.Rewind(next);
+  state.frozen_for_ = frozen_for_;
   state.copy_ = copy_;
   if (copy_ && copy_->offset > next)
     state.copy_ = {.offset = next, .complete_at = copy_->complete_at, .diverged = copy_->diverged, .kept = copy_->kept};

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The replicated state of a partition, which is a function of its log: the log start offset, the archive's manifest,
-// the producers with their transactions, the share groups, and a link's copy. Pure: replicas and the restore both build
-// it by applying entries.
+// the producers with their transactions, the share groups, a link's copy, and a freeze. Pure: replicas and the restore
+// both build it by applying entries.
 #pragma once
 
 #include <algorithm>
@@ -30,7 +30,8 @@ class PartitionState {
 
   // version:u8 = 1, the log start offset:i64le, the producers. Version 2, of a partition that has been archived, has
   // size:u32le and the manifest before the producers. Version 3 has the share groups, and then a state of version 1
-  // or 2. Version 4 has a link's state, and then a state of an earlier version. Pending batches are left out.
+  // or 2. Version 4 has a link's state, and then a state of an earlier version. Version 6 has the body of a kFreeze
+  // entry, and then likewise. Pending batches are left out.
   Bytes Encode() const;
   static Result<PartitionState> Decode(ByteView checkpoint);
 
@@ -56,11 +57,14 @@ class PartitionState {
   const records::ProducerStateTable& producers() const { return producers_; }
   const share::ProgressTable& shares() const { return shares_; }
   const std::optional<link::CopyState>& copy() const { return copy_; }
+  // The newest attempt to delete the topic that has frozen this partition, or 0; see metadata/deletion_attempt.h.
+  uint64_t frozen_for() const { return frozen_for_; }
   // Each replica forgets idle producers by itself.
   records::ProducerStateTable& mutable_producers() { return producers_; }
 
  private:
   Status ApplyBatch(const log::Entry& entry, WallTime now);
+  Status ApplyFreeze(ByteView body);
   Status ApplyLink(const log::Entry& entry);
   Status ApplyLogStart(const log::Entry& entry);
   Result<Changes> ApplyArchive(const log::Entry& entry);
@@ -70,6 +74,7 @@ class PartitionState {
   records::ProducerStateTable producers_;
   share::ProgressTable shares_;
   std::optional<link::CopyState> copy_;
+  uint64_t frozen_for_ = 0;
   Offset producers_end_;  // batches below are in producers_, pending ones included
 };
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <random>
+#include "kernel/partition/entries/freeze.h"
 #include "kernel/partition/log_start.h"
 #include "kernel/partition/partition_state.h"
 #include "kernel/records/assign.h"
@@ -88,6 +89,21 @@ TEST(PartitionState, AForcedRecoveryKeepsThatALinksSourceHasDiverged) {
   log.Add(raft::EntryKind::kLink, link::EncodeCopyState({.offset = log.end, .epoch = 7, .diverged = true}));
   EXPECT_EQ(Replayed(log.entries).Rewound(Offset(0), Offset(2), std::nullopt).copy(),
             (link::CopyState{.offset = Offset(2), .diverged = true}));
+}
+
+TEST(PartitionState, TheNewestFreezeOutlastsCheckpointsAndAForcedRecovery) {
+  using namespace std::string_literals;
+  StateLog log;
+  log.AddBatch(1, false);
+  const std::string thawed(Replayed(log.entries).Encode().text());
+  for (const uint64_t attempt : {3, 2}) log.Add(raft::EntryKind::kFreeze, EncodeFreeze(attempt));
+  const PartitionState frozen = Replayed(log.entries);
+  const Bytes checkpoint = frozen.Encode();
+  EXPECT_EQ(checkpoint.text(), "\6\1\3\0\0\0\0\0\0\0"s + thawed);
+  EXPECT_EQ(PartitionState::Decode(checkpoint)->frozen_for(), 3U);
+  EXPECT_EQ(frozen.Rewound(Offset(0), Offset(0), std::nullopt).frozen_for(), 3U);
+  for (size_t size = 0; size < checkpoint.size(); ++size)
+    EXPECT_FALSE(PartitionState::Decode(checkpoint.Slice(0, size)).ok()) << size;
 }
 
 TEST(PartitionState, ACheckpointAndTheRestOfTheLogEqualTheWholeLog) {

@@ -20,7 +20,8 @@ enum class EntryKind : uint32_t {
   kArchive = 6,        // a change of the partition's archive (archive/manifest.h); from cluster version 2 on
   kShare = 7,          // the progress of a share group (progress_table.h); from cluster version 3 on
   kLink = 8,           // the state of a copy from another cluster (copy_state.h); likewise
-  kGap = 9,  // in the place of committed entries that compaction has removed (log/gap.h); from cluster version 4 on
+  kGap = 9,      // in the place of committed entries that compaction has removed (log/gap.h); from cluster version 4 on
+  kFreeze = 10,  // the partition takes no records while its topic is deleted (freeze.h); from cluster version 5 on
 };
 
 // Whether clients cause entries of this kind at their own rate, although these have no offsets. Such an entry is

@@ -8,6 +8,7 @@
 #include "kernel/base/printable.h"
 #include "kernel/metadata/command.h"
 #include "kernel/partition/entries/copy_state.h"
+#include "kernel/partition/entries/freeze.h"
 #include "kernel/partition/entries/progress_table.h"
 #include "kernel/raft/configuration.h"
 #include "kernel/records/record_scanner.h"
@@ -27,6 +28,7 @@ const char* KindName(raft::EntryKind kind) {
     case raft::EntryKind::kShare: return "share";
     case raft::EntryKind::kLink: return "link";
     case raft::EntryKind::kGap: return "gap";
+    case raft::EntryKind::kFreeze: return "freeze";
   }
   return "unknown";
 }
@@ -236,6 +238,10 @@ std::optional<std::string> WhatIsDamaged(const log::Entry& entry, const Expected
   if (meta.kind == raft::EntryKind::kLink) {
     const auto state = link::DecodeCopyState(entry.body);
     if (!state.ok()) return state.error().message;
+  }
+  if (meta.kind == raft::EntryKind::kFreeze) {
+    const auto attempt = partition::DecodeFreeze(entry.body);
+    if (!attempt.ok()) return attempt.error().message;
   }
   if (meta.kind == raft::EntryKind::kCommand && is_metadata) {
     const auto command = metadata::DecodeCommand(entry.body);
