@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "features/archive/group_offset.h"
 #include "kernel/metadata/topic_config.h"
 #include "tests/simulation/swarm/audit.h"
 #include "tests/simulation/swarm/operations.h"
@@ -14,13 +15,61 @@
 namespace chronik::sim::swarm {
 namespace {
 
-void CrashSoon(World& world, Duration within) {
-  world.scheduler.After(world.random().Between(0ms, within), [&world, slot = world.client.AnySlot()] {
+constexpr Duration kStallMax = 7s;  // longer than a freeze waits for its deletion
+
+void Crash(World& world, size_t slot, Duration within) {
+  world.scheduler.After(world.random().Between(0ms, within), [&world, slot] {
     if (world.cluster.serving(slot) != nullptr) world.cluster.Kill(slot, brokers::Cluster::Loss::kPower, 100ms);
   });
 }
 
+void CrashSoon(World& world, Duration within) { Crash(world, world.client.AnySlot(), within); }
+
+// Holds up all that `ordering` sends, the deletion's command included, while leaders and other nodes crash.
+void StallCommit(World& world, const metadata::Topic& topic, size_t ordering) {
+  const Duration stall = world.random().Between(1s, kStallMax);
+  for (size_t slot = 0; slot < world.cluster.size(); ++slot) {
+    if (slot != ordering) world.cluster.network().Clog(ordering, slot, world.client.Now() + stall);
+  }
+  for (const metadata::Partition& partition : topic.partitions) {
+    if (world.random().OneIn(2)) Crash(world, world.client.LeaderOf(partition.group), stall / 4);
+  }
+  if (world.random().OneIn(3)) Crash(world, ordering, stall);
+  if (world.random().OneIn(3)) Crash(world, world.client.LeaderOf(kMetaGroup), stall);
+}
+
+// The groups' offsets are noted when the partitions are archived, just before the deletion is proposed.
+void StallOnceArchived(World& world, TopicId id, size_t ordering, Instant until) {
+  world.scheduler.After(world.random().Between(100us, 2ms), [&world, id, ordering, until] {
+    const metadata::ImagePtr image = world.cluster.NewestImage();
+    const metadata::TopicPtr topic = image ? image->FindTopic(id) : nullptr;
+    if (!topic || world.client.Now() > until) return;
+    if (undelete::GroupOffsetsIn(topic->configs).empty()) return StallOnceArchived(world, id, ordering, until);
+    StallCommit(world, *topic, ordering);
+  });
+}
+
+// Nobody repeats this deletion, so the topic has to go or to take records again.
+void DeleteAmidFaults(World& world, const metadata::Topic& topic) {
+  const size_t ordering = world.client.AnySlot();
+  const Instant last_stall = world.client.Now() + 1s;
+  StallOnceArchived(world, topic.id, ordering, last_stall);
+  const std::chrono::seconds timeout = world.random().OneIn(2) ? 2s : 30s;
+  world.client.Call<model::Errors>(ordering, [id = topic.id, timeout](broker::Broker& broker, auto answer) {
+    broker.topics.DeleteTopics({{id}}, timeout, answer);
+  });
+  world.client.Poll(2 * kStallMax, [&] { return world.client.Now() > last_stall + kStallMax; });
+  for (const metadata::Partition& partition : topic.partitions) {
+    world.client.Await("an abandoned deletion leaves the topic frozen",
+                       [&, end = world.ledger.AckedEnd(partition.group)] {
+                         const metadata::ImagePtr image = world.cluster.NewestImage();
+                         return image && (!image->FindTopic(topic.id) || world.ledger.AckedEnd(partition.group) > end);
+                       });
+  }
+}
+
 metadata::KeptTopicPtr DeleteAndKeep(World& world, const metadata::Topic& topic) {
+  if (!world.random().OneIn(4)) DeleteAmidFaults(world, topic);
   if (world.random().OneIn(2)) CrashSoon(world, 100ms);
   metadata::KeptTopicPtr kept;
   world.client.Await("the deleted topic is not kept", [&] {
