@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// The configs of streams groups: their keys, and their values for one group.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "features/streams/pure/options.h"
+#include "kernel/metadata/dynamic_config.h"
+
+namespace chronik::streams {
+
+inline constexpr metadata::ClusterVersion kStreamsVersion = 5;  // older nodes would drop the records of these groups
+inline constexpr const char* kAssignorName = "sticky";
+
+struct GroupSettings : Options {
+  Duration task_offset_interval = std::chrono::minutes(1);
+  int64_t acceptable_recovery_lag = 10000;
+  std::vector<std::string> rack_tags = {};
+};
+
+GroupSettings SettingsOf(const metadata::MetadataImage& image, std::string_view group, const Options& defaults);
+
+// The keys, with the defaults of this node.
+class GroupConfigKeys {
+ public:
+  explicit GroupConfigKeys(const Options& options);
+  GroupConfigKeys(const GroupConfigKeys&) = delete;
+  GroupConfigKeys& operator=(const GroupConfigKeys&) = delete;
+
+  // The result refers to this object.
+  metadata::GroupConfigs Row() const;
+
+ private:
+  std::deque<std::string> defaults_;  // `keys_` refers to them
+  std::vector<metadata::ConfigKey> keys_;
+};
+
+}  // namespace chronik::streams
