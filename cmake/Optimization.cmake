@@ -14,6 +14,7 @@ set(_chronik_targets_Oz
   chronik_balancer chronik_balancer_node chronik_balancer_pure chronik_datacenters chronik_datacenters_node
   chronik_datacenters_pure chronik_archive_node chronik_status_page_node
   chronik_policies_node chronik_membership chronik_metadata chronik_planner chronik_protocol
+  chronik_streams chronik_streams_node chronik_streams_pure
   chronik_restore chronik_sdk_kafka chronik_setup chronik_stores chronik_undelete chronik_simulated_cluster chronik_store_workload)
 # Programs and plugins that mostly wait.
 set(_chronik_targets_O0

@@ -4,4 +4,5 @@
 
 #define CHRONIK_FEATURES(X) \
   X(Links)                  \
-  X(Queues) X(Telemetry) X(Diagnostics) X(Validators) X(Policies) X(Balancer) X(Datacenters) X(Archive) X(StatusPage)
+  X(Queues)                 \
+  X(Streams) X(Telemetry) X(Diagnostics) X(Validators) X(Policies) X(Balancer) X(Datacenters) X(Archive) X(StatusPage)

@@ -92,7 +92,7 @@ typedef struct chr_link_acl {
 #define CHR_LINK_ORIGINS 8u      /* the configs "link.*" of a chronik source, which say where a topic was copied from */
 #endif
 #if CHR_TARGET_MINOR >= 4
-#define CHR_LINK_GROUP_CONFIGS 16u /* with CHR_LINK_SHARE_GROUPS: their configs, through `group_config` */
+#define CHR_LINK_GROUP_CONFIGS 16u /* the configs of share groups and streams groups, through `group_config` */
 #define CHR_LINK_CHECK 32u         /* also tries the requests of `fetch`, and remarks what would stop a copy */
 #endif
 

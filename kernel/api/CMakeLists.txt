@@ -18,7 +18,7 @@ chronik_hot_unit(fetch.cc fetch_session.cc init_producer_id.cc)
 chronik_test(api_test
   SOURCES alter_configs_test.cc cluster_test.cc compaction_test.cc cut_off_test.cc delete_records_test.cc describe_test.cc fetch_session_test.cc fetch_test.cc groups_test.cc offset_fetch_test.cc offsets_test.cc old_clients_test.cc produce_test.cc reassign_test.cc
           retention_steps_test.cc table_test.cc topics_test.cc transactions_test.cc
-  LIBS chronik_api chronik_queues_node chronik_telemetry_node chronik_protocol_random chronik_test_log_store)
+  LIBS chronik_api chronik_queues_node chronik_streams_node chronik_telemetry_node chronik_protocol_random chronik_test_log_store)
 chronik_alone(offsets_test.cc)
-chronik_test(api_access_test SOURCES access_test.cc dynamic_configs_test.cc throttle_test.cc LIBS chronik_api chronik_queues_node chronik_telemetry_node chronik_test_log_store)
-chronik_test(api_produce_errors_test SOURCES produce_errors_test.cc LIBS chronik_api chronik_queues_node chronik_telemetry_node chronik_test_log_store chronik_test_transport)
+chronik_test(api_access_test SOURCES access_test.cc dynamic_configs_test.cc throttle_test.cc LIBS chronik_api chronik_queues_node chronik_streams_node chronik_telemetry_node chronik_test_log_store)
+chronik_test(api_produce_errors_test SOURCES produce_errors_test.cc LIBS chronik_api chronik_queues_node chronik_streams_node chronik_telemetry_node chronik_test_log_store chronik_test_transport)

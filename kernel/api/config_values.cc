@@ -20,7 +20,9 @@ std::optional<std::string> CoordinatorSettingOf(const model::Settings& settings,
   const groups::Options& groups = settings.groups;
   if (name == "group.consumer.heartbeat.interval.ms") return TextIn(groups.consumer_heartbeat_interval);
   if (name == "group.consumer.session.timeout.ms") return TextIn(groups.consumer_session_timeout);
-  if (name == "group.coordinator.rebalance.protocols") return groups.consumer_protocol ? "classic,consumer" : "classic";
+  if (name == "group.coordinator.rebalance.protocols")
+    return std::string("classic") + (groups.consumer_protocol ? ",consumer" : "") +
+           (groups.streams_protocol ? ",streams" : "");
   if (name == "group.initial.rebalance.delay.ms") return TextIn(groups.initial_rebalance_delay);
   if (name == "group.max.session.timeout.ms") return TextIn(groups.max_session_timeout);
   if (name == "group.max.size") return std::to_string(groups.max_group_size);

@@ -64,7 +64,7 @@ struct Rows {
 
   std::vector<ApiEntry> apis{Apis().begin(), Apis().end()};  // ascending by key
   std::vector<KafkaFeature> features;
-  std::vector<metadata::GroupConfigs> group_configs{metadata::ConsumerGroupConfigs(), metadata::StreamsGroupConfigs()};
+  std::vector<metadata::GroupConfigs> group_configs{metadata::ConsumerGroupConfigs()};
   std::vector<metadata::ConfigResource> config_resources;  // they need the rights on the cluster's configs
   RequestObserver* observer = nullptr;                     // may be null; outlives all requests
 };

@@ -177,8 +177,9 @@ TEST_F(TableTest, ApiVersionsOffersTransactionsV2) {
   request.client_software_version = "4.4.0";
   for (const int16_t v : {int16_t{3}, int16_t{4}}) {
     const auto response = Reply(request, v);
-    ASSERT_EQ(response.finalized_features.size(), 5u);
+    ASSERT_EQ(response.finalized_features.size(), 6u);
     EXPECT_EQ(response.finalized_features[4].name, "share.version");
+    EXPECT_EQ(response.finalized_features[5].name, "streams.version");
     EXPECT_EQ(response.finalized_features[1].name, "transaction.version");
     EXPECT_EQ(response.finalized_features[1].max_version_level, 2);
     EXPECT_GE(response.finalized_features_epoch, 0) << "else clients ignore it";

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "features/queues/node/apis.h"
+#include "features/streams/node/apis.h"
 #include "features/telemetry/node/apis.h"
 #include "kernel/api/services.h"
 #include "kernel/api/table.h"
@@ -111,6 +112,8 @@ CHRONIK_API_PAIR(AlterReplicaLogDirs);
 CHRONIK_API_PAIR(ShareGroupHeartbeat);
 CHRONIK_API_PAIR(ShareGroupDescribe);
 CHRONIK_API_PAIR(ShareFetch);
+CHRONIK_API_PAIR(StreamsGroupHeartbeat);
+CHRONIK_API_PAIR(StreamsGroupDescribe);
 CHRONIK_API_PAIR(ShareAcknowledge);
 CHRONIK_API_PAIR(DescribeShareGroupOffsets);
 CHRONIK_API_PAIR(AlterShareGroupOffsets);
@@ -187,6 +190,7 @@ class ApiTest : public ::testing::Test {
     Rows added;
     const auto started = broker_->Start([&](broker::BrokerNode& node) {
       AddShareApis(node.AddService<queues::QueueService>(size_t{64} << 20), added);
+      AddStreamsApis(node.AddService<streams::StreamsService>(streams::Options()), added);
       const auto discard = [](std::span<const telemetry::Push* const>) { return telemetry::Delivery(); };
       const telemetry::PushQueue::Limits limits{.bytes = 1 << 20};
       const auto forwarder = std::make_shared<telemetry::Forwarder>(broker_->control, discard, limits, metrics_);

@@ -88,6 +88,14 @@ class Sensible {
     r = {"workers", "m", 0, std::nullopt, std::vector{topic_.name}};
   }
   void Fill(protocol::ShareGroupDescribeRequest& r) const { r.group_ids = {"workers", "missing"}; }
+  void Fill(protocol::StreamsGroupHeartbeatRequest& r) const {
+    r.group_id = "app";
+    r.member_id = "member";
+    r.rebalance_timeout_ms = 1000;
+    r.topology = protocol::StreamsGroupHeartbeatRequest::Topology{0, {{"0", {topic_.name}, {}, {}, {}, {}, {}}}};
+    r.active_tasks = r.standby_tasks = r.warmup_tasks.emplace();
+  }
+  void Fill(protocol::StreamsGroupDescribeRequest& r) const { r.group_ids = {"app", "missing"}; }
   void Fill(protocol::ShareFetchRequest& r) const {
     r.group_id = "workers";
     r.member_id = "m";

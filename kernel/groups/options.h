@@ -29,7 +29,7 @@ struct Options {
   size_t max_consumer_group_size = 10000;                           // group.consumer.max.size
   std::string default_assignor = "uniform";                         // the first of group.consumer.assignors
   bool consumer_protocol = true;  // group.coordinator.rebalance.protocols has "consumer"
-  bool streams_protocol = false;  // likewise "streams"
+  bool streams_protocol = true;   // likewise "streams"
   bool upgrades = true;           // group.consumer.migration.policy: a classic group with members may be converted
   bool downgrades = true;         // likewise, in the other direction
   bool filter_patterns = false;   // a pattern matches only topics that its members may describe

@@ -73,22 +73,6 @@ Status CheckConsumerConfig(std::string_view name, std::string_view /*value*/, Cl
   return name.starts_with("consumer.assign") ? RequireAssignorConfigs(name, version) : Status();
 }
 
-constexpr const char* kStreamsHeartbeatInterval = "streams.heartbeat.interval.ms";
-constexpr const char* kStreamsSessionTimeout = "streams.session.timeout.ms";
-constexpr const char* kStreamsRackTags = "streams.rack.aware.assignment.tags";
-
-constexpr ConfigKey StreamsKey(const char* name, ConfigType type, const char* standard, double min = 0,
-                               const char* values = "") {
-  return {name, type, standard, "", ConfigUse::kNoEffect, "Streams groups are not supported.", values, min};
-}
-
-Status CheckStreamsConfig(std::string_view name, std::string_view value, ClusterVersion version) {
-  CHRONIK_RETURN_IF_ERROR(RequireAssignorConfigs(name, version));
-  if (name != kStreamsRackTags) return {};
-  if (std::ranges::count(value, ',') == std::ranges::count(ChangeConfigList("", value, false), ',')) return {};
-  return Error{ErrorCode::kInvalidConfig, std::string(name) + " has an empty or repeated tag: " + std::string(value)};
-}
-
 }  // namespace
 
 std::span<const ConfigKey> DynamicBrokerConfigKeys() {
@@ -108,21 +92,6 @@ GroupConfigs ConsumerGroupConfigs() {
       ConfigKey{kGroupSessionTimeout, ConfigType::kInt, "45000", "group.consumer.session.timeout.ms",
                 ConfigUse::kHonoured, "Session timeout of the group's KIP-848 consumers, in ms.", "", 1000, 1800000}};
   return {kKeys, kGroupHeartbeatInterval, kGroupSessionTimeout, &CheckConsumerConfig};
-}
-
-GroupConfigs StreamsGroupConfigs() {
-  static constexpr std::array kKeys = {StreamsKey("streams.acceptable.recovery.lag", ConfigType::kLong, "10000"),
-                                       StreamsKey("streams.assignment.interval.ms", ConfigType::kInt, "1000"),
-                                       StreamsKey("streams.assignor.name", ConfigType::kString, "sticky", 0, "sticky"),
-                                       StreamsKey("streams.assignor.offload.enable", ConfigType::kBoolean, "true"),
-                                       StreamsKey(kStreamsHeartbeatInterval, ConfigType::kInt, "5000", 1),
-                                       StreamsKey("streams.initial.rebalance.delay.ms", ConfigType::kInt, "3000"),
-                                       StreamsKey("streams.num.standby.replicas", ConfigType::kInt, "0"),
-                                       StreamsKey("streams.num.warmup.replicas", ConfigType::kInt, "2"),
-                                       StreamsKey(kStreamsRackTags, ConfigType::kList, ""),
-                                       StreamsKey(kStreamsSessionTimeout, ConfigType::kInt, "45000", 1),
-                                       StreamsKey("streams.task.offset.interval.ms", ConfigType::kInt, "60000", 1)};
-  return {kKeys, kStreamsHeartbeatInterval, kStreamsSessionTimeout, &CheckStreamsConfig};
 }
 
 std::optional<int64_t> DynamicInteger(const MetadataImage& image, NodeId node, const char* name) {

@@ -19,7 +19,7 @@ inline constexpr const char* kStoreMoveRate = "replica.alter.log.dirs.io.max.byt
 inline constexpr const char* kGroupAssignmentInterval = "consumer.assignment.interval.ms";
 inline constexpr const char* kGroupHeartbeatInterval = "consumer.heartbeat.interval.ms";
 inline constexpr const char* kGroupSessionTimeout = "consumer.session.timeout.ms";
-// Older nodes know neither the configs of assignors nor those of streams groups.
+// Older nodes do not know the configs of assignors.
 inline constexpr ClusterVersion kAssignorConfigsVersion = 5;
 
 std::span<const ConfigKey> DynamicBrokerConfigKeys();
@@ -33,8 +33,6 @@ struct GroupConfigs {
   Status (*check)(std::string_view name, std::string_view value, ClusterVersion version) = nullptr;
 };
 GroupConfigs ConsumerGroupConfigs();
-// These are checked and stored, as by a Kafka with streams groups turned off. No client can join such a group.
-GroupConfigs StreamsGroupConfigs();
 
 // A type of config resource that a feature adds. Such a resource exists while it has a config.
 struct ConfigResource {

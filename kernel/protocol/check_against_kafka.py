@@ -19,6 +19,7 @@ from schema import Api, Versions, NEVER, NO_VERSIONS
 
 SKIPPED = 77
 NUMBERS = ("bool", "int8", "int16", "int32", "int64", "uint16", "uint32", "float64")
+RENAMED = {"[]Status": "[]GroupStatus"}  # the generated code needs the name for chronik::Status
 
 
 def find_jar(arguments):
@@ -62,7 +63,8 @@ def kafka_layout(fields, version, structs):
             default = kafka_number(default)
         else:
             default = None  # of the rest only null or empty, which our schemata choose for themselves
-        layout.append((field["name"], field["type"], version in parse_versions(field.get("nullableVersions")),
+        layout.append((field["name"], RENAMED.get(field["type"], field["type"]),
+                       version in parse_versions(field.get("nullableVersions")),
                        field["tag"] if tagged else None, default,
                        kafka_layout(inner, version, structs) if inner else None))
     return sort_layout(layout)

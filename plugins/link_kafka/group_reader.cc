@@ -36,6 +36,7 @@ void GroupReader::ReadCoordinator(const std::string& broker, uint32_t parts) {
                                   source_.Supports(broker, kDescribeShareGroupOffsets);
   Names consumer_groups;
   Names share_groups;
+  Names with_configs;
   for (const auto& group : listed.groups) {
     const bool is_share = group.protocol_type == "share";
     if ((!is_share && (parts & CHR_LINK_GROUPS) == 0) || to_.group(to_.ctx, sdk::ToStr(group.group_id)) == 0) continue;
@@ -43,11 +44,12 @@ void GroupReader::ReadCoordinator(const std::string& broker, uint32_t parts) {
       NoteUncopied(group.group_id);
     } else {
       (is_share ? share_groups : consumer_groups).push_back(group.group_id);
+      if (is_share || group.protocol_type == "streams") with_configs.push_back(group.group_id);
     }
   }
   ReadOffsets(broker, consumer_groups);
   ReadShareOffsets(broker, share_groups);
-  if ((parts & CHR_LINK_GROUP_CONFIGS) != 0 && to_.group_config != nullptr) ReadGroupConfigs(broker, share_groups);
+  if ((parts & CHR_LINK_GROUP_CONFIGS) != 0 && to_.group_config != nullptr) ReadGroupConfigs(broker, with_configs);
 }
 
 template <class Request, class Response, class Tell>
@@ -123,8 +125,7 @@ void GroupReader::ReadGroupConfigs(const std::string& broker, const Names& group
   source_.Pipeline<protocol::DescribeConfigsResponse>(
       broker, requests, kDescribeConfigs, [this](const auto&, const auto& response) {
         for (const auto& group : response.results) {
-          if (!Readable(to_, group.error_code, "the configs of share group '" + group.resource_name + "'",
-                        Severity::kNote))
+          if (!Readable(to_, group.error_code, "the configs of group '" + group.resource_name + "'", Severity::kNote))
             continue;
           for (const auto& config : group.configs) {
             if (config.value && !config.is_sensitive && config.config_source == kDynamicGroupConfig)

@@ -76,13 +76,10 @@ int ShowConfigs(const Globals& globals, const ConfigCommand& command) {
   return PrintOutcome(globals, out, table);
 }
 
-// Share groups belong to a feature, so only the prefixes of their configs are known here.
+// Share groups and streams groups belong to features, so only the prefixes of their configs are known here.
 bool MayBeGroupConfig(const std::string& key) {
-  const auto has_key = [&key](const metadata::GroupConfigs& type) {
-    return std::ranges::count(type.keys, key, &metadata::ConfigKey::name) != 0;
-  };
-  return has_key(metadata::ConsumerGroupConfigs()) || has_key(metadata::StreamsGroupConfigs()) ||
-         key.starts_with("share.") || key.starts_with("errors.deadletterqueue.");
+  return std::ranges::count(metadata::ConsumerGroupConfigs().keys, key, &metadata::ConfigKey::name) != 0 ||
+         key.starts_with("share.") || key.starts_with("errors.deadletterqueue.") || key.starts_with("streams.");
 }
 
 int ChangeConfigs(const Globals& globals, const ConfigCommand& command, const ConfigChanges& changes) {

@@ -14,6 +14,7 @@
 #include "kernel/protocol/generated/offset_commit.h"
 #include "kernel/protocol/generated/offset_fetch.h"
 #include "kernel/protocol/generated/share_group_describe.h"
+#include "kernel/protocol/generated/streams_group_describe.h"
 #include "tools/ctl/waiting.h"
 
 namespace chronik::ctl {
@@ -55,6 +56,44 @@ std::vector<GroupMember> AssignedMembers(const Globals& coordinator, const std::
       members.push_back({member.member_id, member.client_id, member.client_host, {}});
       for (const auto& topic : member.assignment.topic_partitions) {
         for (const int32_t partition : topic.partitions) members.back().assigned.emplace(topic.topic_name, partition);
+      }
+    }
+  }
+  return members;
+}
+
+// The topics that each subtopology reads.
+std::multimap<std::string, std::string> InputsOf(const protocol::StreamsGroupDescribeResponse::DescribedGroup& group) {
+  std::multimap<std::string, std::string> inputs;
+  if (!group.topology || !group.topology->subtopologies) return inputs;
+  for (const auto& part : *group.topology->subtopologies) {
+    for (const std::string& topic : part.source_topics) inputs.emplace(part.subtopology_id, topic);
+    for (const auto& topic : part.repartition_source_topics) inputs.emplace(part.subtopology_id, topic.name);
+  }
+  return inputs;
+}
+
+// A member has the partitions of its active tasks. A topic may have fewer partitions than its subtopology has tasks.
+std::vector<GroupMember> StreamsMembers(const KafkaCluster& cluster, const Globals& coordinator,
+                                        const std::string& id) {
+  std::vector<GroupMember> members;
+  const auto response =
+      Ask<protocol::StreamsGroupDescribeResponse>(coordinator, protocol::StreamsGroupDescribeRequest{{id}});
+  for (const auto& group : response.groups) {
+    CheckKafka(group.error_code, Subject(id), group.error_message);
+    const auto inputs = InputsOf(group);
+    for (const auto& member : group.members) {
+      members.push_back({member.member_id, member.client_id, member.client_host, {}});
+      for (const auto& [subtopology, topic] : inputs) members.back().subscribed.insert(topic);
+      for (const auto& tasks : member.assignment.active_tasks) {
+        for (auto [input, end] = inputs.equal_range(tasks.subtopology_id); input != end; ++input) {
+          if (!cluster.HasTopic(input->second)) continue;
+          const auto existing = cluster.Partitions(input->second);
+          for (const int32_t partition : tasks.partitions) {
+            if (existing.contains({input->second, partition}))
+              members.back().assigned.emplace(input->second, partition);
+          }
+        }
       }
     }
   }
@@ -168,6 +207,7 @@ std::vector<GroupMember> MembersOf(const KafkaCluster& cluster, const ListedGrou
                                                                                                             group.id);
   if (group.type == "share")
     return AssignedMembers<protocol::ShareGroupDescribeRequest, protocol::ShareGroupDescribeResponse>(at, group.id);
+  if (group.type == "streams") return StreamsMembers(cluster, at, group.id);
   return ClassicMembers(at, group.id);
 }
 

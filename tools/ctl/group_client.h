@@ -17,7 +17,7 @@ inline constexpr int8_t kGroupSource = 8;
 
 struct ListedGroup {
   std::string id;
-  std::string type;  // "classic", "consumer" or "share"
+  std::string type;  // "classic", "consumer", "share" or "streams"
   std::string state;
   int32_t coordinator = -1;
 };
@@ -27,6 +27,7 @@ struct GroupMember {
   std::string client_id;
   std::string host;
   std::set<TopicPartition> assigned;
+  std::set<std::string> subscribed = {};  // only in streams groups, which may have members and run nothing
 };
 
 // The client may not describe a group. With Describe on the cluster it may still list it.

@@ -38,8 +38,12 @@ GroupProgress ProgressOf(const KafkaCluster& cluster, const ListedGroup& group) 
   GroupProgress progress{CommittedOffsets(cluster, group), {}, {}, {}};
   if (group.state != "Empty") progress.members = MembersOf(cluster, group);
   for (const auto& [partition, offset] : progress.committed) progress.partitions.insert(partition);
-  for (const GroupMember& member : progress.members)
+  for (const GroupMember& member : progress.members) {
     progress.partitions.insert(member.assigned.begin(), member.assigned.end());
+    for (const std::string& topic : member.subscribed) {
+      if (cluster.HasTopic(topic)) progress.partitions.merge(cluster.Partitions(topic));
+    }
+  }
   std::set<std::string> topics;
   for (const auto& [partition, offset] : progress.committed) topics.insert(partition.first);
   for (const std::string& topic : topics) {
@@ -169,6 +173,9 @@ void PrintGroup(const Json::Value& group, const std::map<TopicPartition, Json::V
             << group["members"].size() << " members, lag " << Text(group["lag"]) << "\n";
   Table table({"TOPIC", "PARTITION", "COMMITTED", "HIGH-WATERMARK", "LAG", "CLIENT", "HOST", "AGE"});
   std::string remarks;
+  if (group["state"] == "NotReady")
+    remarks =
+        "no task runs; `chronikctl event list --about group` on node " + Text(group["coordinator"]) + " says why\n";
   for (const Json::Value& row : group["partitions"]) {
     const TopicPartition partition{row["topic"].asString(), row["partition"].asInt()};
     const Json::Value owner = owners.contains(partition) ? owners.at(partition) : Json::Value();

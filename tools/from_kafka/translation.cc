@@ -54,8 +54,7 @@ void TranslateGroupProtocols(Draft& draft) {
   if (setting == nullptr) return;
   const std::vector<std::string> protocols = Items(config::ToLower(setting->value));
   draft.Set(setting, "groups.consumer_protocol", std::ranges::count(protocols, "consumer") != 0 ? "true" : "false");
-  if (std::ranges::count(protocols, "streams") != 0)
-    draft.Note(Outcome::kDiffers, setting, "chronik has no streams groups");
+  if (std::ranges::count(protocols, "streams") == 0) draft.Set(setting, "streams.enabled", "false");
 }
 
 // Topics that rely on a default of compaction would lose their records to retention.

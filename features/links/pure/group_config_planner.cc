@@ -10,7 +10,7 @@ namespace chronik::link {
 namespace {
 
 void NoteUncopied(const std::string& group, const std::string& config, const std::string& why, Plan& plan) {
-  plan.remarks.notes.push_back("share group '" + group + "': " + config + " is not copied: " + why);
+  plan.remarks.notes.push_back("group '" + group + "': " + config + " is not copied: " + why);
 }
 
 std::set<std::string> CopiedTopicsOf(const Catalog& catalog, const std::string& group, const CopiedTopics& topics) {

@@ -74,7 +74,7 @@ struct Catalog {
   std::map<std::string, Topic> topics;
   std::map<std::string, Offsets> groups;
   std::set<std::string> share_groups;                        // among `groups`
-  std::map<std::string, metadata::ConfigMap> group_configs;  // those that are set on share groups
+  std::map<std::string, metadata::ConfigMap> group_configs;  // those that are set on share groups and streams groups
   std::set<std::string> unread_topics;                       // not among `topics`
   std::set<metadata::Acl> acls;
   std::vector<std::string> notes;     // things that cannot be copied

@@ -17,6 +17,7 @@ from chronik_process import wait_until
 from cluster_nodes import ClusterTest, SteadyCluster, admin, await_healthy, ctl
 from secure_nodes import connect
 from single_requests import configure, create, new_topic
+from streams_members import StreamsMember, counting, details
 
 ROOT = pathlib.Path(__file__).parents[3]
 BROKER, POLICY_VIOLATION = 4, 44
@@ -44,6 +45,7 @@ VIOLATIONS = WITH_VALIDATE_ONLY | {
     "AlterPartitionReassignments": lambda client: client.ask(
         "AlterPartitionReassignments", 0, topics=[MOVE])["responses"][0]["partitions"][0],
 }
+REPORT_IN_A_STATUS = {"StreamsGroupHeartbeat"}
 CHANGE_NO_TOPIC = {"WriteTxnMarkers", "CreateAcls", "DeleteAcls", "AlterReplicaLogDirs", "ElectLeaders", "AlterClientQuotas",
                    "AlterUserScramCredentials", "UpdateFeatures", "UnregisterBroker"}
 
@@ -64,7 +66,18 @@ class Policies(PolicyTest):
     def test_the_tables_cover_the_apis(self):
         source = "".join(path.read_text() for path in (ROOT / "kernel/api/table.cc", *ROOT.glob("features/*/node/apis.cc")))
         rows = re.findall(r'\{\d+,\s+"(\w+)",[^"]*?Rule\(([^)]*)\)', source)
-        self.assertEqual({name for name, rights in rows if re.search("kCreate|kAlter", rights)}, {*VIOLATIONS, *CHANGE_NO_TOPIC})
+        self.assertEqual({name for name, rights in rows if re.search("kCreate|kAlter", rights)},
+                         {*VIOLATIONS, *REPORT_IN_A_STATUS, *CHANGE_NO_TOPIC})
+
+    def test_the_internal_topics_of_a_streams_group_pass_the_policy(self):
+        self.assertEqual(create(self.client, new_topic("clicks"))[0]["error_code"], 0)
+
+        def reported():
+            self.client.ask("FindCoordinator", 1, key="app")
+            coordinators = [client for client in self.clients
+                            if client.ask("StreamsGroupDescribe", 0, group_ids=["app"])["groups"][0]["error_code"] in (0, 69)]
+            return coordinators and details(StreamsMember(coordinators[0], "app", "m", counting("clicks", "shop-1")).beat())
+        self.assertRegex(wait_until(reported, 30, "a coordinator"), r"Creation failed: shop-1 \(.*rule")
 
     def test_every_way_passes_the_policy(self):
         self.assertEqual(create(self.client, new_topic("shop"))[0]["error_code"], 0)

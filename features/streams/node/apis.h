@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+// The Kafka APIs of streams groups.
+#pragma once
+
+#include "features/streams/streams_service.h"
+#include "kernel/api/call.h"
+#include "kernel/api/rows.h"
+
+namespace chronik::api {
+
+// `service` outlives the rows.
+void AddStreamsApis(const streams::StreamsService& service, Rows& rows);
+
+// kUnsupportedVersion if streams groups are turned off, or until the upgrade is finalized.
+Status CheckStreamsEnabled(const Call& call);
+
+void HandleStreamsGroupHeartbeat(const streams::Options& options, CallPtr call);
+void HandleStreamsGroupDescribe(CallPtr call);
+
+}  // namespace chronik::api
