@@ -109,6 +109,8 @@ AXES = {
     "acknowledgements": Axis(loads.acknowledgements, 300, RETAINED),
     "commits": Axis(loads.commits, 2000, RETAINED, environment={"CHRONIK_PLUGINS_LOG_STORE_SEGMENT_SIZE": "4MiB"},
                     check=loads.check_commits),
+    "applications": Axis(loads.applications, 1000, RETAINED, environment={"CHRONIK_PLUGINS_LOG_STORE_SEGMENT_SIZE": "4MiB",
+                                                                          "CHRONIK_STREAMS_INITIAL_REBALANCE_DELAY": "0s"}),
     "chunks": Axis(loads.chunks, 15, RETAINED, environment=MANY_CHUNKS, archived=True),
     "chunks-compacted": Axis(loads.chunks, 15, COMPACTED, ENTRY_EACH, environment=MANY_CHUNKS, archived=True),
     "elections": Axis(loads.elections, 100, RETAINED, replicated=True),

@@ -8,6 +8,7 @@ import share_members
 from age.aged_cluster import DEAD
 from age.client import LATEST, TOPIC, batch, distinct_keys, produce_request
 from chronik_process import wait_until
+from streams_members import StreamsMember, counting
 
 KEYS = [b"key %d" % number for number in range(50)]
 GROUP = "readers"
@@ -155,6 +156,18 @@ def check_commits(cluster, age):
     response = cluster.client.call("OffsetFetch", 1, group_id=GROUP, topics=[{"name": TOPIC, "partition_indexes": [0]}])
     offset = response["topics"][0]["partitions"][0]["committed_offset"]
     assert offset == age, f"the committed offset is {offset}, not {age}"
+
+
+def applications(cluster, steps):
+    """Starts and stops an instance of a Streams application. Every second application is deleted after one run."""
+    cluster.client.call("FindCoordinator", 1, key=GROUP)
+    for step in steps:
+        group = f"application-{step}" if step % 2 else GROUP
+        member = StreamsMember(cluster.client, group, f"{step}-".ljust(1000, "m"), counting(TOPIC, TOPIC)).await_tasks()
+        member.leave()
+        if group != GROUP:
+            cluster.client.call("DeleteGroups", 2, groups_names=[group])
+    write_live(cluster, steps)
 
 
 def chunks(cluster, steps):

@@ -52,13 +52,13 @@ chronik_library(chronik_simulated_cluster
           swarm/links.cc swarm/queues.cc swarm/source.cc swarm/store_scenes.cc
           swarm/ledger.cc swarm/operations.cc swarm/retry_queue.cc swarm/run.cc swarm/sink_scenes.cc swarm/traffic.cc
           swarm/world.cc swarm/rule_client.cc swarm/half_broken_scenes.cc swarm/power_scenes.cc swarm/scratch_topic.cc
-          swarm/key_order_oracle.cc swarm/ordered_queue.cc
+          swarm/key_order_oracle.cc swarm/ordered_queue.cc swarm/streams_application.cc
   PUBLIC chronik_balancer chronik_datacenters chronik_validators chronik_links chronik_queues chronik_restore chronik_undelete
-         chronik_simulation chronik_broker chronik_health chronik_cluster chronik_log chronik_replica chronik_raft chronik_base)
+         chronik_streams chronik_simulation chronik_broker chronik_health chronik_cluster chronik_log chronik_replica chronik_raft chronik_base)
 chronik_unit(brokers/datacenters.cc brokers/disaster.cc brokers/workload.cc swarm/copy_oracle.cc swarm/failback.cc swarm/reader.cc swarm/teams.cc
           swarm/links.cc swarm/queues.cc swarm/source.cc
   swarm/retry_queue.cc)
-chronik_unit(swarm/key_order_oracle.cc swarm/ordered_queue.cc)
+chronik_unit(swarm/key_order_oracle.cc swarm/ordered_queue.cc swarm/streams_application.cc)
 chronik_unit(swarm/chaos.cc swarm/fault_scenes.cc swarm/fork_scenes.cc swarm/health_scenes.cc swarm/run.cc swarm/sink_scenes.cc
   swarm/backup_scenes.cc swarm/store_scenes.cc swarm/half_broken_scenes.cc swarm/power_scenes.cc swarm/scratch_topic.cc)
 chronik_executable(chronik-sim SOURCES sim_main.cc LIBS chronik_simulated_cluster gflags)

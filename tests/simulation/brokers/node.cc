@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "features/links/link_service.h"
+#include "features/streams/streams_service.h"
 #include "kernel/base/invariant.h"
 #include "tests/simulation/brokers/identity.h"
 
@@ -91,6 +92,7 @@ Status Node::OpenParts() {
   const auto open_source = [this](const metadata::Link&) { return context_.open_source(*shards_.front()); };
   links_ = &broker_->AddService<link::LinkService>(open_source, uint64_t{32} << 20);
   queues_ = &broker_->AddService<queues::QueueService>(size_t{64} << 20);
+  broker_->AddService<streams::StreamsService>(streams::Options());
   broker_->AddService<balancer::Balancer>(
       planner::BalanceOptions{broker_->settings().balancer, context_.traffic_floor});
   broker_->AddService<datacenters::Datacenters>();

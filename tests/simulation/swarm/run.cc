@@ -16,6 +16,7 @@
 #include "tests/simulation/swarm/retry_queue.h"
 #include "tests/simulation/swarm/rule_client.h"
 #include "tests/simulation/swarm/scenes.h"
+#include "tests/simulation/swarm/streams_application.h"
 
 namespace chronik::sim::swarm {
 namespace {
@@ -117,10 +118,14 @@ class Swarm {
       rules_.Create();
       traffic_.Repeat(100ms, [this] { rules_.Step(); });
     }
+    const bool has_streams = world_.Has(Feature::kGroups) && streams_.Create();
+    for (size_t thread = 0; has_streams && thread < StreamsApplication::kThreads; ++thread)
+      traffic_.Repeat(200ms, [this, thread] { streams_.Work(thread); });
     chaos_.Run(options_.safety / 2);
     if (world_.Has(Feature::kRules)) rules_.Audit();
     if (world_.ledger.has_queues) retries_.Audit();
     if (has_key_order) ordered_.Audit();
+    if (has_streams) streams_.Audit();
     if (world_.cluster.NewestImage()->cluster_version() < metadata::kArchiveVersion) FinishUpgrade(world_);
     if (world_.Has(Feature::kTiering) && world_.Has(Feature::kVersions)) EnableTiering(world_, kTieredTopic);
     Check();
@@ -163,6 +168,7 @@ class Swarm {
   World world_;
   RetryQueue retries_{world_};
   OrderedQueue ordered_{world_};
+  StreamsApplication streams_{world_};
   RuleClient rules_{world_};
   Traffic traffic_{world_};
   Chaos chaos_{world_, traffic_};
