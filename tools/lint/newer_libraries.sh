@@ -48,7 +48,7 @@ if [[ ! -d $installed ]]; then
 fi
 exec 9>&-
 
-check glog_sink_test kernel/main/glog_sink{,_test}.cc kernel/base/{invariant,log,result,printable}.cc -lglog \
+check glog_sink_test kernel/main/glog_sink{,_test}.cc kernel/base/{invariant,log,logger_levels,result,printable}.cc -lglog \
   -isystem /usr/include/jsoncpp -ljsoncpp
 check discovery_dns_test plugins/discovery_dns/*.cc -lcares
 echo "newer libraries: ok with glog $glog and c-ares $cares"
