@@ -56,6 +56,8 @@ KAFKA = (
     "group.initial.rebalance.delay.ms=0",
     "group.consumer.min.heartbeat.interval.ms=500",
     "group.share.min.heartbeat.interval.ms=500",
+    "group.streams.min.heartbeat.interval.ms=500",
+    "group.streams.min.session.timeout.ms=10000",
     f"offsets.topic.num.partitions={COORDINATOR_PARTITIONS}",
     f"transaction.state.log.num.partitions={COORDINATOR_PARTITIONS}",
     "share.coordinator.state.topic.num.partitions=1",
@@ -85,7 +87,7 @@ KAFKA_TIER = (
 
 
 class Brokers(contextlib.ExitStack):
-    """A subclass has `start` and `restart`, and sets `addresses`, by node id."""
+    """A subclass has `start`, and for one node `stop`, `kill` and `launch`. It sets `addresses`, by node id."""
 
     secure_address = None
 
@@ -112,8 +114,12 @@ class Brokers(contextlib.ExitStack):
 
     def rolling_restart(self):
         for node in self.addresses:
-            self.restart(node)
-            self.await_ready()
+            self.stop(node)
+            self.bring_back(node)
+
+    def bring_back(self, node):
+        self.launch(node)
+        self.await_ready()
 
     def hold_placement(self):
         """Keeps the replicas where the following stories put them."""
@@ -133,8 +139,13 @@ class KafkaBrokers(Brokers):
         self.kafka.start()
         self.addresses, self.secure_address = self.kafka.clients, self.kafka.sasl_clients.get(1)
 
-    def restart(self, node):
+    def stop(self, node):
         self.kafka.terminate(node)
+
+    def kill(self, node):
+        self.kafka.kill(node)
+
+    def launch(self, node):
         self.kafka.launch(node)
         self.kafka.await_serving(node)
 
@@ -163,9 +174,14 @@ class ChronikBrokers(Brokers):
         ended = [number for number, node in self.nodes.items() if node.process.poll() is not None]
         assert not ended, f"nodes {ended} have exited"
 
-    def restart(self, node):
+    def stop(self, node):
         status = self.nodes[node].terminate()
         assert status == 0, f"node {node} has exited with {status}"
+
+    def kill(self, node):
+        self.nodes[node].kill()
+
+    def launch(self, node):
         self.nodes[node].start()
         await_healthy(self.nodes.values())
 

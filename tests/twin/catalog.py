@@ -14,6 +14,7 @@ class Story:
     tell: Callable  # takes a Stage
     nodes: tuple  # the sizes of cluster that it suits
     restarts: bool  # it calls Stage.restart, or needs chronik's balancer
+    outages: bool  # it calls Stage.outage, so no other story runs beside it
     tiered: bool  # it needs brokers with tiered storage
     share: int  # its seeds in each round of all stories
 
@@ -37,9 +38,9 @@ QUICK = [Play(1, name, seed) for name, seeds in {
 }.items() for seed in seeds]
 
 
-def story(nodes=(1, 3), restarts=False, tiered=False, share=1):
+def story(nodes=(1, 3), restarts=False, outages=False, tiered=False, share=1):
     def register(tell):
-        STORIES[tell.__name__] = Story(tell, nodes, restarts, tiered, share)
+        STORIES[tell.__name__] = Story(tell, nodes, restarts, outages, tiered, share)
         return tell
     return register
 

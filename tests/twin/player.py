@@ -14,7 +14,6 @@ from outcomes import FAILURE
 from stage import Stage
 from waiting import DEADLINE, Stalled
 
-RESTART = "restart"
 TIME_LIMIT = 4 * DEADLINE
 
 # A plain fork would copy the locks of librdkafka's threads.
@@ -23,11 +22,11 @@ PROCESSES.set_forkserver_preload(["confluent_kafka.admin", "kafka", "differentia
 
 
 def perform(play, addresses, secure_address, of_kafka, pipe):
-    def restart():
-        pipe.send(RESTART)
+    def operate(*operation):
+        pipe.send(operation)
         pipe.recv()
 
-    stage = Stage(play, addresses, secure_address, of_kafka, restart)
+    stage = Stage(play, addresses, secure_address, of_kafka, operate)
     try:
         catalog.load()[play.story].tell(stage)
         stage.control.delete(stage.topics)
@@ -41,10 +40,10 @@ def perform(play, addresses, secure_address, of_kafka, pipe):
 
 
 class Performance:
-    """A play that is in progress."""
+    """A play that is in progress. While it waits for a method of the brokers, `operation` has its name and arguments."""
 
     def __init__(self, play, brokers, of_kafka):
-        self.play, self.awaits_restart, self.began = play, False, time.monotonic()
+        self.play, self.operation, self.began = play, None, time.monotonic()
         self.pipe, theirs = PROCESSES.Pipe()
         arguments = play, brokers.addresses, brokers.secure_address, of_kafka, theirs
         self.process = PROCESSES.Process(target=perform, args=arguments, daemon=True)
@@ -54,17 +53,17 @@ class Performance:
     def poll(self):
         """Returns the outcome once there is one."""
         if not self.pipe.poll():
-            late = not self.awaits_restart and time.monotonic() - self.began > TIME_LIMIT
+            late = not self.operation and time.monotonic() - self.began > TIME_LIMIT
             return {FAILURE: "the story did not end"} if late else None
         try:
             message = self.pipe.recv()
         except EOFError:
             return {FAILURE: "the client's process died"}
-        self.awaits_restart = message == RESTART
-        return None if self.awaits_restart else message
+        self.operation = message if isinstance(message, tuple) else None
+        return None if self.operation else message
 
     def resume(self):
-        self.awaits_restart, self.began = False, time.monotonic()
+        self.operation, self.began = None, time.monotonic()
         self.pipe.send(None)
 
     def end(self):
@@ -86,8 +85,9 @@ def side_by_side(brokers, plays, of_kafka, jobs):
                 each.end()
                 running.remove(each)
                 yield each.play, outcome, time.monotonic() - each.began
-        if running and all(each.awaits_restart for each in running):
-            brokers.rolling_restart()
+        if running and all(each.operation for each in running):
+            [(method, *arguments)] = {each.operation for each in running}
+            getattr(brokers, method)(*arguments)
             for each in running:
                 each.resume()
 
@@ -95,6 +95,8 @@ def side_by_side(brokers, plays, of_kafka, jobs):
 def play_all(brokers, plays, of_kafka, jobs):
     """As side_by_side. The stories with restarts share them, and come first, while the brokers have few topics."""
     restarting = [play for play in plays if catalog.load()[play.story].restarts]
+    alone = [play for play in plays if catalog.load()[play.story].outages]
     yield from side_by_side(brokers, restarting, of_kafka, jobs)
+    yield from side_by_side(brokers, alone, of_kafka, 1)
     brokers.hold_placement()
-    yield from side_by_side(brokers, [play for play in plays if play not in restarting], of_kafka, jobs)
+    yield from side_by_side(brokers, [play for play in plays if play not in restarting + alone], of_kafka, jobs)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The surroundings of one play of a story: its random choices, its topics, its clock and its outcome."""
 
+import contextlib
 import itertools
 import random
 import time
@@ -12,13 +13,13 @@ HOUR = 3_600_000
 
 
 class Stage:
-    def __init__(self, play, addresses, secure_address, of_kafka, restart):
-        """`of_kafka`: Kafka's outcome, empty while Kafka plays. `restart` blocks during a rolling restart."""
+    def __init__(self, play, addresses, secure_address, of_kafka, operate):
+        """`of_kafka`: Kafka's outcome, empty while Kafka plays. `operate` calls a method of Brokers, by its name."""
         self.prefix = f"{play.story}-{play.seed}"
         self.random = random.Random(self.prefix)
         self.nodes, self.bootstrap = sorted(addresses), ",".join(addresses.values())
         self.secure_address = secure_address
-        self.control, self.of_kafka, self.restart = Control(addresses), of_kafka, restart
+        self.control, self.of_kafka, self.operate = Control(addresses), of_kafka, operate
         self.outcome, self.topics = {}, []
         self.began, self.sentinels = int(time.time() * 1000), itertools.count()
 
@@ -44,6 +45,19 @@ class Stage:
         self.topics.append(self.name(suffix))
         self.control.create(self.name(suffix), replicas, dict(configs))
         return self.name(suffix)
+
+    def restart(self):
+        """Blocks during a rolling restart."""
+        self.operate("rolling_restart")
+
+    @contextlib.contextmanager
+    def outage(self, how, node):
+        """Keeps a node down. `how`: "stop" or "kill". Meanwhile `control` is of no use, because it asks fixed nodes."""
+        self.operate(how, node)
+        try:
+            yield
+        finally:
+            self.operate("bring_back", node)
 
     def hours_ago(self, hours):
         return self.began - hours * HOUR

@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A stateful Kafka Streams application in a streams group (KIP-1071): exactly once, with a repartition and a standby."""
+
+import concurrent.futures
+import contextlib
+import threading
+
+from catalog import story
+from word_count import PARTITIONS, WordCount
+
+
+@contextlib.contextmanager
+def steady_input(application):
+    """Keeps transactions open, so that a fault is likely to interrupt one."""
+    stop = threading.Event()
+
+    def run():
+        while not stop.wait(0.2):
+            application.send()
+    application.send()
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        running = pool.submit(run)
+        try:
+            yield
+        finally:
+            stop.set()
+        running.result()
+
+
+@story(nodes=(3,), outages=True)
+def streams_outages(s):
+    """Instances come, stop and are killed. The coordinator's node is lost twice, once together with an instance."""
+    s.topic("words", PARTITIONS)
+    with WordCount(s) as application:
+        with steady_input(application):
+            for host in "ab":
+                application.start(host)
+            application.await_locations()
+            application.await_counts()
+            application.start("c")
+            application.kill("a")
+            application.await_locations()
+            application.await_counts()
+            first, second = s.draw("ends of the nodes", ["kill", "stop"], ["stop", "kill"])
+            with s.outage(first, s.control.coordinator(application.name)):
+                application.kill("b")
+                application.await_counts()
+                application.start("a")  # with the state that the kill has left
+                application.await_locations()
+            with s.outage(second, s.control.coordinator(application.name)):
+                application.await_counts()
+                application.stop("c")
+                application.await_counts()
+        application.await_counts()
+        application.stop("a")
+        s.note("type of the group", application.await_group("Empty"))
+        s.note("miscounted", application.miscounted())
+
+
+@story()
+def streams_migration(s):
+    """An application starts before its source topic exists. It changes to the classic protocol and back, and then serves
+    queries. Records arrive while it is stopped."""
+    with WordCount(s) as application:
+        # While a source topic is missing, Kafka answers a member that has an endpoint with UNKNOWN_SERVER_ERROR.
+        application.start("a", queried=False)
+        s.note("type without a source topic", application.await_group("NotReady"))
+        s.topic("words", PARTITIONS)
+        application.send()
+        application.await_counts()
+        application.stop("a")
+        application.await_group("Empty")
+
+        application.send()
+        application.start(host := s.draw("classic instance", "a", "b"), "classic")
+        application.await_counts()
+        application.stop(host)
+        s.note("type after the change", application.await_group("Empty"))
+
+        application.send()
+        for host in "ab":
+            application.start(host)
+        application.await_counts()
+        application.await_locations()
+        for host in "ab":
+            application.stop(host)
+        s.note("type after the change back", application.await_group("Empty"))
+        s.note("miscounted", application.miscounted())
+        # A thread waits for a source topic for two heartbeats, and is then replaced.
+        s.note("errors", sorted(error for error in application.errors if "MissingSourceTopicException" not in error))
