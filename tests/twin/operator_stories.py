@@ -167,14 +167,15 @@ def dead_letters(s):
 
 
 @contextlib.contextmanager
-def broker_without_share_groups(s):
-    """Yields the address of a further broker, of the kind that the story plays on."""
+def broker_without(s, feature, cluster_version):
+    """Yields the address of a further broker, of the kind that the story plays on. Kafka's `feature` is off, and chronik
+    runs the `cluster_version` that lacks it."""
     if s.of_kafka:
-        with Chronikd(["--version-compat=2"]) as node:
+        with Chronikd([f"--version-compat={cluster_version}"]) as node:
             yield node.address
         return
     with KafkaBrokers(1) as kafka, contextlib.closing(Control(kafka.addresses)) as control:
-        downgrade = {"feature": "share.version", "max_version_level": 0, "upgrade_type": 2}
+        downgrade = {"feature": feature, "max_version_level": 0, "upgrade_type": 2}
         assert control.ask(1, "UpdateFeatures", 2, feature_updates=[downgrade], timeout_ms=DEADLINE * 1000)["error_code"] == 0
         control.create("barrier", [[1]], {})  # Kafka applies the earlier changes before it shows a later topic
         yield kafka.addresses[1]
@@ -183,7 +184,7 @@ def broker_without_share_groups(s):
 @story(nodes=(1,))
 def queue_before_upgrade(s):
     """A worker starts before its cluster has share groups, and fails."""
-    with broker_without_share_groups(s) as address, contextlib.closing(Control({1: address})) as control:
+    with broker_without(s, "share.version", 2) as address, contextlib.closing(Control({1: address})) as control:
         control.create("jobs", [[1]], {})
         worker = confluent_kafka.ShareConsumer(settings_of(s) | {"bootstrap.servers": address, "group.id": "workers"})
         worker.subscribe(["jobs"])

@@ -6,6 +6,7 @@ import contextlib
 import threading
 
 from catalog import story
+from operator_stories import broker_without
 from word_count import PARTITIONS, WordCount
 
 
@@ -88,3 +89,12 @@ def streams_migration(s):
         s.note("miscounted", application.miscounted())
         # A thread waits for a source topic for two heartbeats, and is then replaced.
         s.note("errors", sorted(error for error in application.errors if "MissingSourceTopicException" not in error))
+
+
+@story(nodes=(1,))
+def streams_before_upgrade(s):
+    """An application starts before its cluster has streams groups, and fails."""
+    with broker_without(s, "streams.version", 4) as address, WordCount(s) as application:
+        application.bootstrap = address
+        application.start("a")
+        s.note("error of the application", application.instances["a"].await_error())

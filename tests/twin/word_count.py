@@ -29,7 +29,7 @@ class Instance:
             configs["application.server"] = f"{host}:1"
         command = [*JAVA, "-cp", f"{LIBRARIES.parent}/classes:{LIBRARIES}/*", f"-Djava.io.tmpdir={application.directory}",
                    *(f"-Dstreams.{name}={value}" for name, value in configs.items()), "WordCount",
-                   application.stage.bootstrap, application.source, application.sink, f"{application.directory}/{host}"]
+                   application.bootstrap, application.source, application.sink, f"{application.directory}/{host}"]
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1)
         self.lines = []
 
@@ -42,6 +42,10 @@ class Instance:
                 return role, hosts
             self.lines.append(line)
         raise AssertionError(f"an instance has exited with {self.process.wait()}")
+
+    def await_error(self):
+        """Returns the first error that ends a stream thread."""
+        return next(line.strip() for line in self.process.stdout if line.startswith("failed "))
 
     def stop(self):
         """Returns the errors that have ended a stream thread."""
@@ -63,7 +67,7 @@ class WordCount(contextlib.ExitStack):
 
     def __init__(self, stage):
         super().__init__()
-        self.stage, self.name = stage, stage.name("app")
+        self.stage, self.name, self.bootstrap = stage, stage.name("app"), stage.bootstrap
         self.instances, self.errors, self.sent = {}, set(), collections.Counter()
         self.source, self.sink = stage.name("words"), stage.topic("counts", PARTITIONS)
         self.directory = self.enter_context(tempfile.TemporaryDirectory(prefix="word-count-"))
