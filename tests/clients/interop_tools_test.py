@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Goal: Kafka's command-line tools give with chronik what they give with Apache Kafka. (S30, B2)
 
-Method: the commands of interop/tools.txt go, one after the other, to a node of each; what the tools print and how they end is
-compared, line by line. Skips where either cannot be had (tests/peers/install_java_clients.sh, install_kafka_broker.sh).
+Method: the commands of interop/tools.txt and streams_tools.txt go, one after the other, to a node of each; what the tools print
+and how they end is compared, line by line. Skips where either cannot be had (tests/peers/install_java_clients.sh,
+install_kafka_broker.sh).
 """
 
 import difflib
@@ -21,6 +22,7 @@ from cluster_nodes import Cluster, ClusterTest
 
 KAFKA_AS_SMALL = ["group.initial.rebalance.delay.ms=100", "offsets.topic.num.partitions=5", "transaction.state.log.num.partitions=5"]
 VOLATILE = [  # What no two runs have in common, and what stands for it
+    (r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "UUID"),
     (r"127\.0\.0\.1:\d+", "HOST:PORT"), (r"127\.0\.0\.1 \d+ *", "HOST PORT "), (r'"/[^" ]*"', '"FOLDER"'),
     (r"\b(?=\S*[a-zA-Z])[\w-]{22}(?![\w-])", "ID"), (r"\b1[78]\d{11}\b", "TIME"), (r"\d{4}/[\d/]+ [\d:]+", "TIME"),
     (r"TIME +\t\d+", "TIME DURATION"), ("(Prepare|Complete)Commit", "COMMITTED"),
@@ -29,6 +31,8 @@ OWN = [  # What each broker says in its own way
     (r"(topic command :|common\.errors\.\w+:).*", r"\1 WHY"), ("CONTROLLER://", "PLAINTEXT://"),
     (r"(copier +\t\d+ +\t)\d+", r"\1EPOCH"), (r"( Empty +)\d+ +\d+", r"\1EPOCHS"), (r"^\t\w+\(\d+\): .*", "AN API"),
     (r"(max\.decompressed\.message\.bytes=)\d+", r"\1DEFAULT"),
+    # The first leader epoch is 0 in Kafka, and 1 in chronik.
+    (r"^(count +\S+ +\d+ +\d+ +)[01]( +\d+ +\d+)", r"\1FIRST-EPOCH\2"),
     # Both report the size on disk, and log_wal adds 64 bytes to each of the two entries.
     (f'"size":{103 + 2 * 64},', '"size":103,'),
     # Kafka has these defaults in other units, too, and then names none.
@@ -106,12 +110,43 @@ class Tools(unittest.TestCase):
                     _, name, content = command.split(" ", 2)
                     ours.file(name, content), theirs.file(name, content)
                     continue
-                with self.subTest(command):
-                    is_sorted = command.startswith("~")
-                    got, want = (comparable(shell.run(command.lstrip("~"), text), is_sorted) for shell in (ours, theirs))
-                    if got != want:
-                        self.fail("\n" + "\n".join(difflib.unified_diff(want, got, "Apache Kafka", "chronik", lineterm="", n=1)))
+                self.compare(ours, theirs, command, text)
 
+    def compare(self, ours, theirs, command, text=""):
+        with self.subTest(command):
+            is_sorted = command.startswith("~")
+            got, want = (comparable(shell.run(command.lstrip("~"), text), is_sorted) for shell in (ours, theirs))
+            if got != want:
+                self.fail("\n" + "\n".join(difflib.unified_diff(want, got, "Apache Kafka", "chronik", lineterm="", n=1)))
+
+    def count_words(self, shell):
+        """Returns an instance of Kafka Streams that has committed all its input. Transaction markers and purges are off,
+        because they would make the offsets depend on the timing."""
+        for topic in ("words", "counts"):
+            shell.run(f"TopicCommand --create --topic {topic} --partitions 2")
+        shell.run("ConsoleProducer --topic words --reader-property parse.key=true", "".join(f"{w}\t{w}\n" for w in "abcdefgh"))
+        configs = ("group.protocol=streams", "processing.guarantee=at_least_once", "repartition.purge.interval.ms=3600000")
+        instance = interop_test.Program((*interop_test.Java.command[:-1], *(f"-Dstreams.{each}" for each in configs)),
+                                        "WordCount", shell.brokers, "words", "counts", shell.folder.name)
+        self.addCleanup(instance.kill)
+
+        def committed():
+            _, output, _ = shell.run("streams.StreamsGroupCommand --describe --group count --verbose")
+            return sum(map(int, re.findall(r"(?m)^count +\S+ +\d +(\d+)", output)))
+        wait_until(lambda: committed() == 2 * 8, 60, "the words are committed in the source and in the repartition topic")
+        return instance
+
+    @unittest.skipUnless(kafka_process.JARS.exists(), "not installed: tests/peers/install_kafka_broker.sh")
+    def test_commands_for_streams_groups_print_what_they_print_with_apache_kafka(self):
+        with Chronikd(config=interop_test.GROUPS) as chronik, kafka_process.Kafka(more=KAFKA_AS_SMALL) as kafka, \
+                Shell(chronik.address) as ours, Shell(kafka.addresses) as theirs:
+            instances = [self.count_words(shell) for shell in (ours, theirs)]
+            for command, _ in script("streams_tools.txt"):
+                if command == "stop":
+                    for instance in instances:
+                        instance.end()
+                else:
+                    self.compare(ours, theirs, command)
 
     def test_replicas_move_and_preferred_leaders_return_on_three_nodes(self):
         with Cluster(more=interop_test.GROUPS) as cluster, Shell(cluster.addresses) as shell:
