@@ -79,7 +79,8 @@ def comparable(answer, is_sorted):
     """The lines of an answer without what no two runs have in common, where in the tool an error was printed, and progress."""
     status, output, errors = answer
     lines = [line for line in (output + errors).splitlines() if not re.match(r'\s+at |SLF4J|\s*$|.*"ProcessLoop"', line)]
-    own = ("  storage.class=default ", "  deletion.protection=false ")  # only chronik has these configs
+    # Only chronik has these configs.
+    own = ("  storage.class=default ", "  deletion.protection=false ", "  durability=synced ", "  retention.exact=false ")
     lines = [line for line in lines if not line.startswith(own)]
     for pattern, word in VOLATILE + OWN:
         lines = [re.sub(pattern, word, line).rstrip() for line in lines]
