@@ -33,6 +33,12 @@ final class Cluster {
       group.consumer.migration.policy groups.migration_policy
       group.min.session.timeout.ms groups.min_session_timeout ms
       group.max.session.timeout.ms groups.max_session_timeout ms
+      group.streams.session.timeout.ms streams.session_timeout ms
+      group.streams.heartbeat.interval.ms streams.heartbeat_interval ms
+      group.streams.initial.rebalance.delay.ms streams.initial_rebalance_delay ms
+      group.streams.assignment.interval.ms streams.assignment_interval ms
+      group.streams.num.standby.replicas streams.standby_replicas
+      group.streams.max.size streams.max_group_size
       transaction.state.log.num.partitions transactions.state_topic_partitions
       transaction.max.timeout.ms transactions.max_timeout ms
       transaction.abort.timed.out.transaction.cleanup.interval.ms transactions.timeout_check_interval ms
@@ -227,6 +233,7 @@ final class Cluster {
           "broker.http_listen = \"127.0.0.1:" + httpPort + "\"", "broker.shards = 2", "balancer.mode = \"off\"",
           "plugins.log_store.journal_file_size = \"1MiB\"",
           "groups.consumer_protocol = " + config.getList("group.coordinator.rebalance.protocols").contains("consumer"),
+          "streams.enabled = " + config.getList("group.coordinator.rebalance.protocols").contains("streams"),
           // Kafka's followers always serve reads. Only its selector sends consumers to their racks.
           "broker.fetch_from_followers = "
               + (config.getString("broker.rack") == null || config.getString("replica.selector.class") != null)));

@@ -60,7 +60,7 @@ public final class Translation {
             value instanceof List<?> ids ? ids.stream().map(id -> shifted(id, by)).toList() : shifted(value, by));
       } else if (value instanceof Integer epoch) {
         field.set(struct, shiftedEpoch(field.getName(), epoch, by));
-      } else if (field.getName().equals("errorMessage") && Main.tolerates("wording")) {
+      } else if (field.getName().matches("errorMessage|statusDetail") && Main.tolerates("wording")) {
         field.set(struct, Wording.mark((String) value));
       } else if (namesBroker(struct, field, schema) && value.toString().matches("\\d{1,9}")) {
         field.set(struct, String.valueOf(Integer.parseInt(value.toString()) + by));

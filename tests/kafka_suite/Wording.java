@@ -23,7 +23,7 @@ public final class Wording {
 
   /** Whether an assertion's own text says that it looks for words in a marked message. */
   public static boolean isSearch(String text) {
-    return text != null && text.matches("(?s)(Expected|Unexpected) (exception )?message.*" + MARKED + ".*");
+    return text != null && text.matches("(?s)(Expected|Unexpected) (exception |error )?message.*" + MARKED + ".*");
   }
 
   public static class OnEquals {
