@@ -91,6 +91,30 @@ def streams_migration(s):
         s.note("errors", sorted(error for error in application.errors if "MissingSourceTopicException" not in error))
 
 
+@story()
+def changed_topology(s):
+    """A stopped application is deployed with one more repartition and store, and goes on from its offsets. Kafka refuses
+    that, so its operator first runs the new version with the classic protocol."""
+    s.topic("words", PARTITIONS)
+    with WordCount(s) as application:
+        def run(protocol):
+            application.send()
+            application.start("a", protocol)
+            application.await_counts()
+            application.stop("a")
+            return application.await_group("Empty")
+        run("streams")
+        application.extended = True
+        if not s.of_kafka:
+            application.start("a")
+            assert "InvalidRequestException" in (error := application.instances["a"].await_error()), error
+            application.kill("a")
+            run("classic")
+        s.note("type of the group", run("streams"))
+        s.note("miscounted", application.miscounted())
+        s.note("errors", sorted(application.errors))
+
+
 @story(nodes=(1,))
 def streams_before_upgrade(s):
     """An application starts before its cluster has streams groups, and fails."""

@@ -28,7 +28,8 @@ class Instance:
         if queried:
             configs["application.server"] = f"{host}:1"
         command = [*JAVA, "-cp", f"{LIBRARIES.parent}/classes:{LIBRARIES}/*", f"-Djava.io.tmpdir={application.directory}",
-                   *(f"-Dstreams.{name}={value}" for name, value in configs.items()), "WordCount",
+                   *(f"-Dstreams.{name}={value}" for name, value in configs.items()),
+                   f"-Dextended={application.extended}", "WordCount",
                    application.bootstrap, application.source, application.sink, f"{application.directory}/{host}"]
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1)
         self.lines = []
@@ -64,6 +65,8 @@ class Instance:
 
 class WordCount(contextlib.ExitStack):
     """The story creates the source topic, "words"."""
+
+    extended = False  # new instances have one more repartition and store
 
     def __init__(self, stage):
         super().__init__()

@@ -2,7 +2,8 @@
 // `WordCount BROKERS FROM TO DIRECTORY` is one instance of a Kafka Streams application that counts, exactly once, the words of
 // the topic FROM and sends each new count to TO. Its state store is kept in DIRECTORY and in a changelog. It prints `state S`
 // when its state changes and runs until its input ends. `-Dreplicas=N` declares the replication factor of its internal topics,
-// and `-Dstreams.NAME=VALUE` sets any other config. Each line of input is a word, and `locate` prints where its count is.
+// and `-Dstreams.NAME=VALUE` sets any other config. `-Dextended=true` adds a repartition and a store to its topology.
+// Each line of input is a word, and `locate` prints where its count is.
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.apache.kafka.streams.ThreadMetadata;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Grouped;
+import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.processor.TaskId;
 
@@ -61,13 +63,15 @@ public class WordCount {
 
   public static void main(String[] arguments) throws Exception {
     StreamsBuilder builder = new StreamsBuilder();
-    builder.stream(arguments[1], Consumed.with(Serdes.String(), Serdes.String()))
-        .flatMapValues(line -> List.of(line.split(" ")))
+    KStream<String, String> lines = builder.stream(arguments[1], Consumed.with(Serdes.String(), Serdes.String()));
+    lines.flatMapValues(line -> List.of(line.split(" ")))
         .groupBy((key, word) -> word, Grouped.with(Serdes.String(), Serdes.String()))
         .count()
         .toStream()
         .mapValues(String::valueOf)
         .to(arguments[2], Produced.with(Serdes.String(), Serdes.String()));
+    if (Boolean.getBoolean("extended"))
+      lines.groupBy((key, line) -> line, Grouped.with(Serdes.String(), Serdes.String())).count();
     KafkaStreams streams = new KafkaStreams(builder.build(), properties(arguments[0], arguments[3]));
     streams.setStateListener((now, before) -> System.out.println("state " + now));
     streams.setUncaughtExceptionHandler(error -> {
