@@ -140,7 +140,8 @@ std::optional<ShareProtocol::BeatReply> ShareProtocol::Refusal(const ShareGroupH
   if (of_name != kNone) return ShareRefusal(of_name, "this coordinator takes no more groups (broker.max_groups)");
 
   const ShareGroup none;
-  const ShareGroup& state = group != nullptr ? *group->share() : none;
+  const ShareGroup* const stored = group != nullptr ? group->share() : nullptr;
+  const ShareGroup& state = stored != nullptr ? *stored : none;
   const bool known = state.members.contains(request.member);
   if (!known && !joins) return ShareRefusal(kUnknownMemberId, "not a member of the group");
   const ShareMemberValue before = known ? state.members.at(request.member) : ShareMemberValue();

@@ -9,7 +9,6 @@
 namespace chronik::streams {
 namespace {
 
-using metadata::ConfigKey;
 using metadata::ConfigType;
 using metadata::ConfigUse;
 using std::chrono::milliseconds;
