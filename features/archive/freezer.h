@@ -26,7 +26,7 @@ class Freezer {
   void Forget(GroupId group) { WatchesBeside(group).erase(group); }
 
  private:
-  // Of a partition that this node leads.
+  // The watch over a frozen partition that this node leads.
   struct Watch {
     explicit Watch(Executor& executor) : silence(executor) {}
     Timer silence;
