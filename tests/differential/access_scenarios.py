@@ -10,6 +10,7 @@ from log_scenarios import BASE_TIME, batch
 from secured_target import SUPER_USER, USER, credential
 from security_scenarios import BROKER, GROUP, LOGGER, TOPIC, names_and_values
 from share_scenarios import share_access
+from streams_scenarios import streams_access
 
 
 def one_entry_per_topic(response):
@@ -379,5 +380,6 @@ def matrix(s):
     groups.list()
     with s.sent_by(user):
         topics.end()
+        streams_access(s, fixture.consumer, s.pick(*fixture.existing))
     s.ask("Metadata", 9, topics=[{"name": name} for name in topics.all], allow_auto_topic_creation=False)
     fixture.remove()

@@ -130,6 +130,10 @@ KNOWN = [
     Known("Several faults in one request", r"CreatePartitions .*error_code", both_in(3, 37, 39)),
     Known("Several faults in one request", r"Produce .*error_code", lambda d: d.kafka != 0 and d.chronik == 21),
     Known("Several faults in one request", r"ConsumerGroupHeartbeat error_code", both_in(42, 112, 128)),
+    # Kafka reports a missing source topic before it looks at the repartition topics.
+    Known("Several faults in one request", r"StreamsGroupHeartbeat error_code",
+          lambda d: (d.kafka, d.chronik) == (0, 130) and "-missing" in str(d.request["topology"]), True),
+    Known("Counts of internal topics", r"StreamsGroupDescribe .*changelog_topics.partitions", codes((0, 2))),
     Known("Several faults in one request", r"TxnOffsetCommit .*error_code", codes((42, 48))),
     Known(
         "Lenient requests",

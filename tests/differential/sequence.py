@@ -15,6 +15,7 @@ from wire import NO_ID
 IGNORED = {
     "throttle_time_ms",
     "error_message",
+    "status_detail",
     "batch_index_error_message",
     "host",
     "port",

@@ -16,6 +16,7 @@ import sasl_scenarios
 import secured_target
 import security_scenarios
 import share_scenarios
+import streams_scenarios
 from chronik_process import Chronikd, free_ports
 from cluster_nodes import Cluster, default_directory
 from kafka_process import Kafka
@@ -95,12 +96,17 @@ def replicated_kafka():
         yield target
 
 
+def groups_of_features(s):
+    share_scenarios.share_group(s)
+    streams_scenarios.streams_group(s)
+
+
 REPLICATED = Suite([leader_and_followers], replicated_chronik, replicated_kafka)
 # Changes of metadata are slow in Kafka, so they get the smallest share.
 PLAIN = Suite(
     [
         admin_scenarios.topics,
-        share_scenarios.share_group,
+        groups_of_features,
         *[admin_scenarios.validation, admin_scenarios.cluster, log_scenarios.idempotence, group_scenarios.offsets] * 2,
         *[log_scenarios.records, log_scenarios.transactions, group_scenarios.classic_group, group_scenarios.consumer_group] * 3,
     ],
