@@ -125,7 +125,12 @@ class Replicas(ClusterTest):
             self.assertEqual(ctl(one, "balance", "explain", "t", 6).returncode, 4)
             self.run_ctl(one, "balance", "pause")
             self.run_ctl(one, "balance", "unpin", "--topic", "t")
-            plan = json.loads(self.run_ctl(one, "--format", "json", "balance", "plan"))
+
+            # The balancer leaves out nodes and partitions that have not settled yet, which "blocked" does not imply.
+            def plan_with_moves():
+                plan = json.loads(self.run_ctl(one, "--format", "json", "balance", "plan"))
+                return plan if len(plan["planned"]) >= 4 else None
+            plan = wait_until(plan_with_moves, 30, "the balancer has a plan")
             self.assertEqual(plan["state"], "paused")
             self.assertEqual(collections.Counter(move["to"][0] for move in plan["planned"]), {2: 2, 3: 2})
             self.assertEqual(counts(one, "replicas"), [6, 0, 0])
