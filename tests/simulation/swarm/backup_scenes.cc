@@ -49,7 +49,7 @@ void StallOnceArchived(World& world, TopicId id, size_t ordering, Instant until)
   });
 }
 
-// Nobody repeats this deletion, so the topic has to go or to take records again.
+// Sends one deletion among faults, without a retry. Afterwards the topic must be deleted, or accept records again.
 void DeleteAmidFaults(World& world, const metadata::Topic& topic) {
   const size_t ordering = world.client.AnySlot();
   const Instant last_stall = world.client.Now() + 1s;
