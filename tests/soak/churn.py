@@ -34,7 +34,7 @@ class Churn(Workload):
 
     def __init__(self, cluster):
         super().__init__(cluster)
-        self.admin, self.used, self.groups = AdminClient(cluster.client() | CLIENT), [], set()
+        self.admin, self.groups = AdminClient(cluster.client() | CLIENT), set()
 
     def write(self):
         name = f"soak.brief-{self.steps}"
@@ -52,8 +52,7 @@ class Churn(Workload):
                 pass
         assert values == [value_of(name)], f"{name} has other records than the one that was written"
         retried(new_producer(self.cluster.client(), {"transactional.id": name}).init_transactions)
-        self.used.append(name)
-        self.delete_used()
+        self.delete_topic(name)
         self.groups.add(name)
         self.delete_groups()
         self.admin.poll(0)
@@ -69,14 +68,9 @@ class Churn(Workload):
             results = connection.ask("DeleteGroups", 2, groups_names=sorted(self.groups))["results"]
             self.groups -= {each["group_id"] for each in results if each["error_code"] in (0, GROUP_ID_NOT_FOUND)}
 
-    def delete_used(self):
-        upgraded = self.cluster.upgraded.is_set()
-        while self.used:
-            error = outcome(self.admin.delete_topics, self.used[-1])
-            if error == "POLICY_VIOLATION" and not upgraded:
-                return  # a node with archive.keep_deleted refuses deletions below cluster version 4
-            assert error in (None, "UNKNOWN_TOPIC_OR_PART"), f"deleting {self.used[-1]}: {error}"
-            self.used.pop()
+    def delete_topic(self, name):
+        error = outcome(self.admin.delete_topics, name)
+        assert error in (None, "UNKNOWN_TOPIC_OR_PART"), f"deleting {name}: {error}"
 
 
 class Refused(Workload):

@@ -14,8 +14,7 @@ from links import SMALL
 from secure_nodes import Authority
 
 UPLOAD_SECONDS = 5
-WAL = 'journal_file_size = "1MiB"\nsegment_size = "1MiB"\ntail_memory = "1MiB"\n'
-ERASURE = 'erase_delay = "10s"\n'
+WAL = 'journal_file_size = "1MiB"\nsegment_size = "1MiB"\ntail_memory = "1MiB"\nerase_delay = "10s"\n'
 # Caches and journals are small, and the timers short, so that the levels settle during the warm-up.
 SETTINGS = f"""[broker]
 shards = 2
@@ -42,6 +41,7 @@ delay = "1s"
 [archive]
 max_delay = "{UPLOAD_SECONDS}s"
 delete_delay = "5s"
+keep_deleted = "20s"
 """
 NODE = """[[broker.listeners]]
 name = "SASL_SSL"
@@ -69,8 +69,6 @@ plugin = "validator_header"
 [plugins.topic_policy]
 plugin = "policy_rules"
 rules_file = "{root}/rules.toml"
-[archive]
-keep_deleted = "20s"
 """
 
 
@@ -104,11 +102,11 @@ class LockedCluster(Cluster):
             node.program = release / "bin/chronikd"
             node.args[node.args.index("--check-plugins") + 1] = "off"  # the checks would count as the broker's memory
             node.args += ["--config", str(node.root / "node.toml")]
-            self.configure(node, WAL)
+            self.configure(node)
 
-    def configure(self, node, wal, more=""):
+    def configure(self, node, more=""):
         cert, key = self.authority.issue(f"node-{node.root.name}")
-        own = NODE.format(node=node, cert=cert, key=key, root=self.root, wal=wal)
+        own = NODE.format(node=node, cert=cert, key=key, root=self.root, wal=WAL)
         (node.root / "node.toml").write_text(own + self.sink.config + more)
 
     def client(self, user="app"):
@@ -174,7 +172,7 @@ class LockedCluster(Cluster):
         for node in self.nodes.values():
             node.program = None
             node.args += ["--plugin-dir", str(plugins_with(BUILD / "lib/chronik/examples/validator_header.so"))]
-            self.configure(node, WAL + ERASURE, ADDED_BY_UPGRADE.format(root=self.root) + collector.config())
+            self.configure(node, ADDED_BY_UPGRADE.format(root=self.root) + collector.config())
             self.restart(node)
             self.await_health()
             time.sleep(UPLOAD_SECONDS)  # each mix of releases serves and uploads

@@ -2,6 +2,7 @@
 """The workload of a queue, whose worker is Kafka's Java client. That client also pushes the telemetry."""
 
 import contextlib
+import math
 import os
 import subprocess
 
@@ -16,11 +17,12 @@ from soak.workload import BY_SIZE, MAX_UNREAD, Workload, new_consumer, new_produ
 GROUP = {"share.auto.offset.reset": "earliest", "share.record.lock.duration.ms": 10000, "share.session.timeout.ms": 15000,
          "share.heartbeat.interval.ms": 2000, "errors.deadletterqueue.topic.name": "jobs.dead",
          "errors.deadletterqueue.copy.record.enable": "true"}
-PARTITIONS, BATCH, WORKER_STEPS = 2, 16, 600
+PARTITIONS, KEYS, BATCH, WORKER_STEPS = 2, 8, 16, 600
 
 
 class Queued(Workload):
-    """The worker prints the numbers that it accepts, and rejects other jobs, which must become dead letters."""
+    """The worker prints the numbers that it accepts, and rejects other jobs, which must become dead letters.
+    The upgrade turns key order on, which holds for the jobs from `ordered_from` on."""
 
     def __init__(self, cluster):
         super().__init__(cluster)
@@ -30,7 +32,7 @@ class Queued(Workload):
             response = configure(connection.ask, "workers", GROUP)
             assert response["error_code"] == 0, response
         self.producer, self.letters = new_producer(cluster.client()), new_consumer(cluster.client(), "jobs.dead")
-        self.open, self.sent, self.dead_letters = {}, 0, 0
+        self.open, self.sent, self.dead_letters, self.ordered_from = {}, 0, 0, math.inf
         self.worker, self.generation, self.partial_line = None, None, b""
         jars = os.pathsep.join(str(jar) for name in ("kafka-clients", "slf4j-api", "zstd-jni") for jar in JARS.glob(f"{name}-*"))
         source = SOURCE / "tests/clients/interop/java/ShareWorker.java"
@@ -57,13 +59,16 @@ class Queued(Workload):
         if generation != self.generation:
             self.generation = generation
             self.replace_worker()
+        if self.cluster.upgraded.is_set():
+            self.ordered_from = min(self.ordered_from, self.sent)
         # One lost job stops the writer, and so fails the workload as stalled.
         if self.sent - min(self.open.values(), default=self.sent) >= PARTITIONS * MAX_UNREAD:
             return
         for number in range(self.sent, self.sent + BATCH):
             job = b"%d" % number if number % 3 else b"bad-%d" % number
             self.open[job] = number
-            self.producer.produce("jobs", job, partition=number % PARTITIONS, headers={"padding": value_of(number)})
+            self.producer.produce("jobs", job, key=b"%d" % (number % KEYS), partition=number % PARTITIONS,
+                                  headers={"padding": value_of(number)})
         self.sent += BATCH
         self.producer.flush()
 
@@ -75,6 +80,8 @@ class Queued(Workload):
     def read_accepted(self):
         *jobs, self.partial_line = (self.partial_line + (self.worker.stdout.read() or b"")).split(b"\n")
         for job in jobs:
+            previous = int(job) - KEYS
+            assert previous < self.ordered_from or b"%d" % previous not in self.open, f"job {job} overtook job {previous}"
             self.settle(job)
 
     def read(self):

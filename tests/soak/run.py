@@ -26,11 +26,12 @@ from soak.levels import INTERNAL, Levels
 from soak.locked_cluster import LockedCluster
 from soak.queued import Queued
 from soak.streams import Grouped, Linked, Throttled, Tiered, Transactional
+from soak.streams_group import GROUP, StreamsGroup
 
 sys.path.append(str(SOURCE / "features/telemetry/tests"))
 from mock_collector import Collector
 
-RELEASE = "2722ea8"
+RELEASE = "49a064dc"
 SECONDS = 60 * float(os.environ.get("SOAK_MINUTES", "90"))
 CERTIFICATE_SECONDS = 2 * 24 * 3600
 SAMPLE_SECONDS, MIN_WARM_UP_SECONDS, MIN_ROUND_SECONDS, ROUND_SECONDS = 4, 100, 25, 120
@@ -55,7 +56,7 @@ class Soak:
         self.cluster, self.collector, self.ending = cluster, collector, threading.Event()
         tiered, queued = Tiered(cluster), Queued(cluster)
         cleanup.callback(queued.close)
-        others = Grouped, Linked, Throttled, Compacted, Transactional, Churn, Refused
+        others = Grouped, Linked, Throttled, Compacted, Transactional, StreamsGroup, Churn, Refused
         self.workloads = [tiered, queued, *(kind(cluster) for kind in others)]
         self.levels, self.cycles = Levels(cluster), Cycles(cluster, tiered, queued)
         self.began, self.restarts, self.marks = time.monotonic(), 0, []
@@ -76,7 +77,8 @@ class Soak:
         cluster.upgrade(self.collector)
         cluster.ctl("topic", "config", "set", VALIDATED, "validator=traced", "validator.argument=trace")
         cluster.ctl("telemetry", "set", "all", "--metrics", "org.apache.kafka.", "--interval-ms", 5000)
-        cluster.ctl("queue", "config", "set", "workers", "share.retry.backoff.ms=200")
+        cluster.ctl("queue", "config", "set", "workers", "share.retry.backoff.ms=200", "share.ordering=key")
+        cluster.ctl("group", "config", "set", GROUP, "streams.num.standby.replicas=1")
         for topic in INTERNAL:
             cluster.ctl("topic", "config", "set", topic, "segment.bytes=1048576")
         self.sample_until(self.elapsed() + 1)  # all nodes apply the validator meanwhile
