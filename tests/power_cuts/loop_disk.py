@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """A real file system in an image file, whose power can be cut."""
 
+import contextlib
 import ctypes
 import fcntl
 import os
 import pathlib
 import shutil
+import signal
 import struct
 import subprocess
 import tempfile
@@ -44,6 +46,22 @@ def enter_namespace():
             disk.unmount()
 
 
+def cut_power(disks, processes):
+    """Drops the dirty pages and the unwritten part of each file system's log. All calls fail until it is mounted again.
+
+    The process groups are killed first, because ext4 can report success for a sync that its shutdown has interrupted.
+    The shutdown follows at once, because a killed process still completes the sync that it is in.
+    """
+    with contextlib.ExitStack() as stack:
+        directories = [stack.enter_context(disk.opened()) for disk in disks]
+        for process in processes:
+            os.killpg(process.pid, signal.SIGKILL)
+        for directory in directories:
+            fcntl.ioctl(directory, FS_IOC_SHUTDOWN, WITHOUT_LOG_FLUSH)
+    for process in processes:
+        process.wait()
+
+
 class LoopDisk:
     """Mounted at `path` while it is entered. The image lies beside that directory."""
 
@@ -64,14 +82,15 @@ class LoopDisk:
     def sync(self):
         run("sync", "--file-system", self.path)
 
-    def cut_power(self):
-        """Drops the dirty pages and the unwritten part of the file system's log. All calls fail until it is mounted again."""
+    @contextlib.contextmanager
+    def opened(self):
+        """Yields a descriptor of the file system's root."""
         directory = os.open(self.path, os.O_RDONLY | os.O_DIRECTORY)
         try:
-            # On a directory that is not mounted, the ioctl would shut down the machine's own file system.
+            # On a directory that is not mounted, a power cut would shut down the machine's own file system.
             if not self.is_device(os.fstat(directory).st_dev):
                 raise RuntimeError(f"{self.path} is not the mount of {self.image}")
-            fcntl.ioctl(directory, FS_IOC_SHUTDOWN, WITHOUT_LOG_FLUSH)
+            yield directory
         finally:
             os.close(directory)
 

@@ -6,6 +6,10 @@ Method: the clients of workloads.py write to one broker or three, until all disk
 
 import contextlib
 import os
+import pathlib
+import subprocess
+import sys
+import tempfile
 import time
 import unittest
 
@@ -17,6 +21,14 @@ from workloads import Compacted, Offsets, Records, Tiered, Transactions
 
 CUTS = 8 if LONG else 2
 STEPS_BEFORE_A_CUT = 10
+CUTS_OF_A_PLAIN_WRITER = 200
+# Prints "w" after it has appended a byte to its file, and "s" after it has synced that.
+PLAIN_WRITER = """import os, sys
+file = os.open(sys.argv[1], os.O_CREAT | os.O_TRUNC | os.O_WRONLY)
+os.fsync(file)
+while True:
+    os.write(file, b"x"), os.write(1, b"w"), os.fdatasync(file), os.write(1, b"s")
+"""
 
 
 def setUpModule():
@@ -172,6 +184,34 @@ class Oracle(RackTest):
                 self.await_paused()
                 self.assertEqual(self.problems(), {})
             self.assertEqual(list(self.problems()), [workload.topic for workload in self.workloads])
+
+
+class PlainWriter(unittest.TestCase):
+    """Shows that a cut is as hard as a real one and no harder: it interrupts syncs, and undoes none that has returned."""
+
+    def cut_while_writing(self, disk, random):
+        """Returns how many bytes were synced, found after the cut, and written."""
+        file = disk.path / "file"
+        with subprocess.Popen([sys.executable, "-S", "-c", PLAIN_WRITER, file], stdout=subprocess.PIPE,
+                              start_new_session=True) as writer:
+            steps = writer.stdout.read(2)
+            time.sleep(random.uniform(0, 0.01))  # chooses the moment within a sync
+            loop_disk.cut_power([disk], [writer])
+            steps += writer.stdout.read()
+        disk.unmount()
+        disk.mount()
+        return steps.count(b"s"), file.read_bytes().count(b"x"), steps.count(b"w")
+
+    def test_a_cut_loses_only_the_write_that_is_being_synced(self):
+        random = seeded_random()
+        for file_system in loop_disk.MKFS:
+            with (self.subTest(file_system), tempfile.TemporaryDirectory() as root,
+                  loop_disk.LoopDisk(file_system, pathlib.Path(root, "disk")) as disk):
+                cuts = [self.cut_while_writing(disk, random) for _ in range(CUTS_OF_A_PLAIN_WRITER)]
+                self.assertEqual([(synced, found) for synced, found, _ in cuts if found < synced], [])
+                interrupted = sum(found < written for _, found, written in cuts)
+                print(f"{file_system}: {interrupted} of {len(cuts)} cuts interrupted a sync")
+                self.assertGreater(interrupted, 0)
 
 
 class WithoutSyncs(RackTest):

@@ -12,7 +12,7 @@ import tempfile
 import without
 from chronik_process import BUILD, deadline_for, plugins_with
 from cluster_nodes import Cluster, admin
-from loop_disk import LoopDisk, run
+from loop_disk import LoopDisk, cut_power, run
 
 ROCKSDB = BUILD / "lib/chronik/optional/log_rocksdb.so"
 # Short timers and small files, so that a cut is likely to meet an upload, a compaction, or the change to a new file.
@@ -59,15 +59,12 @@ class Rack(Cluster):
         super().start(order)
 
     def cut_power(self, random):
-        """The disks fail in any order, and before the brokers: a killed process still completes the sync that it is in."""
-        for disk in random.sample(self.disks, len(self.disks)):
-            disk.cut_power()
-        self.kill()
+        """The disks fail in any order."""
+        cut_power(random.sample(self.disks, len(self.disks)), self.running())
 
     def cut_power_of(self, number):
         """The other nodes are killed, so that it may return before them."""
-        self.disks[number - 1].cut_power()
-        self.kill()
+        cut_power([self.disks[number - 1]], self.running())
         self.remount([self.disks[number - 1]])
 
     def remount(self, disks=None):
@@ -78,6 +75,9 @@ class Rack(Cluster):
     def launch(self):
         for node in self.nodes.values():
             node.launch()
+
+    def running(self):
+        return [node.process for node in self.nodes.values() if node.process is not None and node.process.poll() is None]
 
     def kill(self):
         for node in self.nodes.values():
