@@ -6,6 +6,7 @@ are killed at the end, the second half has to be replayed from the journal.
 """
 
 import json
+import math
 import os
 import struct
 import subprocess
@@ -209,12 +210,22 @@ def await_written(nodes, workload):
     return contents[0]
 
 
+def own_frames(journal):
+    """Cuts off the frames that a recycled journal file has from its earlier use. See plugins/log_wal/FORMAT.md."""
+    block, frame_header, file_id = 4096, 64, journal[8:16]
+    end = block
+    while journal[end:end + 4] == b"CHRF" and journal[end + 8:end + 16] == file_id:
+        [body] = struct.unpack_from("<I", journal, end + 4)
+        end += math.ceil((frame_header + body) / block) * block
+    return journal[:end]
+
+
 def check_files(nodes, programs, killed):
     """Checks that the directories hold each kind of file that they are meant to. Opens them, so they are packed before."""
     for node in nodes.nodes.values():
         files = {path: path.read_bytes() for path in node.data_dir.rglob("*") if path.is_file()}
         segments = [data for path, data in files.items() if path.suffix == ".log"]
-        journal = [data for path, data in files.items() if path.name.startswith("j-")]
+        journal = [own_frames(data) for path, data in files.items() if path.name.startswith("j-")]
         assert not any(os.fsencode(nodes.root) in data for data in files.values()), "a file contains the temporary path"
         assert any(data.startswith(b"CHRKPACK") for data in files.values()), "no segment was compacted"
         assert sum(path.name == "checkpoint" for path in files) > 5, "too few replicas have a checkpoint"
