@@ -6,3 +6,4 @@ chronik_library(chronik_streams_pure
 chronik_test(streams_test
   SOURCES assignor_test.cc layout_test.cc property_test.cc records_test.cc streams_protocol_test.cc
   LIBS chronik_streams_pure)
+chronik_fuzzer(streams_fuzz SOURCES streams_fuzz.cc LIBS chronik_streams_pure CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)

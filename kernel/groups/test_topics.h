@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// The cluster's topics as a test sets them. This header needs no test framework, so fuzzers can use it too.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "kernel/groups/coordinator.h"
+
+namespace chronik::groups {
+
+class TestTopics : public Topics {
+ public:
+  void Set(const std::string& name, int32_t partitions) {
+    Topic& topic = topics_[name];
+    if (topic.name.empty()) topic.id.bytes[0] = ++last_id_;
+    topic.name = name;
+    topic.partitions = partitions;
+    ++version_;
+  }
+  void Remove(const std::string& name) {
+    topics_.erase(name);
+    ++version_;
+  }
+  std::optional<Topic> Find(const std::string& name) const override {
+    const auto found = topics_.find(name);
+    return found == topics_.end() ? std::nullopt : std::optional(found->second);
+  }
+  std::optional<Topic> Find(const TopicId& id) const override {
+    for (const auto& [name, topic] : topics_) {
+      if (topic.id == id) return topic;
+    }
+    return std::nullopt;
+  }
+  std::vector<std::string> Names() const override {
+    std::vector<std::string> names;
+    for (const auto& [name, topic] : topics_) names.push_back(name);
+    return names;
+  }
+  int64_t Version() const override { return version_; }
+
+ private:
+  std::map<std::string, Topic> topics_;
+  uint8_t last_id_ = 0;
+  int64_t version_ = 1;
+};
+
+}  // namespace chronik::groups
