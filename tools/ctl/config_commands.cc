@@ -76,12 +76,6 @@ int ShowConfigs(const Globals& globals, const ConfigCommand& command) {
   return PrintOutcome(globals, out, table);
 }
 
-// Share groups and streams groups belong to features, so only the prefixes of their configs are known here.
-bool MayBeGroupConfig(const std::string& key) {
-  return std::ranges::count(metadata::ConsumerGroupConfigs().keys, key, &metadata::ConfigKey::name) != 0 ||
-         key.starts_with("share.") || key.starts_with("errors.deadletterqueue.") || key.starts_with("streams.");
-}
-
 int ChangeConfigs(const Globals& globals, const ConfigCommand& command, const ConfigChanges& changes) {
   const std::string name = command.OwnerName(globals);
   // As in Kafka, a broker deletes an unknown key without an error.
@@ -89,9 +83,8 @@ int ChangeConfigs(const Globals& globals, const ConfigCommand& command, const Co
     if (!value && command.owner == ConfigOwner::kBroker &&
         std::ranges::count(metadata::DynamicBrokerConfigKeys(), key, &metadata::ConfigKey::name) == 0)
       throw Failure(kUsage, "'" + Text(key) + "' is no broker config that changes while it runs");
-    if (!value && command.owner == ConfigOwner::kGroup && !MayBeGroupConfig(key))
-      throw Failure(kFailed, "unknown group config '" + Text(key) + "'");
   }
+  if (command.owner == ConfigOwner::kGroup) RefuseUnknownGroupConfigs(globals, name, changes);
   AlterConfigs(globals, command.owner, name, changes, command.validate_only);
   if (name.empty()) NoteOwnValues(globals, [&changes](const std::string& key) { return changes.contains(key); });
   Json::Value out;

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/configs.h"
 
+#include <algorithm>
+
 #include "kernel/metadata/link.h"
 #include "kernel/metadata/link_cut.h"
 #include "kernel/protocol/generated/incremental_alter_configs.h"
 #include "tools/ctl/kafka_cluster.h"
+#include "tools/ctl/output.h"
 #include "tools/ctl/quantities.h"
 
 namespace chronik::ctl {
@@ -78,6 +81,15 @@ void AlterConfigs(const Globals& globals, ConfigOwner owner, const std::string& 
     request.resources.back().configs.push_back({key, value ? kSetOperation : kDeleteOperation, value});
   const auto result = Ask<protocol::IncrementalAlterConfigsResponse>(globals, request).responses.at(0);
   CheckKafka(result.error_code, ConfigSubject(owner, name), result.error_message);
+}
+
+void RefuseUnknownGroupConfigs(const Globals& globals, const std::string& group, const ConfigChanges& changes) {
+  if (std::ranges::all_of(changes, [](const auto& change) { return change.second.has_value(); })) return;
+  const DescribedConfigs known = DescribeConfigs(globals, ConfigOwner::kGroup, {group}).at(group);
+  for (const auto& [key, value] : changes) {
+    if (!value && std::ranges::count(known, key, &DescribedConfigs::value_type::name) == 0)
+      throw Failure(kFailed, "unknown group config '" + Text(key) + "'");
+  }
 }
 
 ConfigChanges ParseConfigChanges(const std::vector<std::string>& pairs) {

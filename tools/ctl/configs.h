@@ -37,6 +37,8 @@ std::set<std::string> LinkedTopics(const Globals& globals, const std::set<std::s
 
 void AlterConfigs(const Globals& globals, ConfigOwner owner, const std::string& name, const ConfigChanges& changes,
                   bool validate_only = false);
+// As in Kafka, a broker deletes an unknown key without an error, so a mistyped deletion would seem to be done.
+void RefuseUnknownGroupConfigs(const Globals& globals, const std::string& group, const ConfigChanges& changes);
 ConfigChanges ParseConfigChanges(const std::vector<std::string>& pairs);
 
 }  // namespace chronik::ctl

@@ -7,6 +7,7 @@
 #include "features/queues/pure/share_config.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/protocol/generated/describe_configs.h"
+#include "tools/ctl/configs.h"
 #include "tools/ctl/group_client.h"
 #include "tools/ctl/output.h"
 
@@ -67,12 +68,8 @@ int QueueConfigGet(const Globals& globals, const std::string& group) {
 }
 
 int QueueConfigChange(const Globals& globals, const std::string& group, const QueueConfigChanges& changes) {
-  // As in Kafka, a broker deletes an unknown key without an error.
-  for (const auto& [key, value] : changes) {
-    if (!value && !metadata::IsShareConfig(key) && !key.starts_with("consumer."))
-      throw Failure(kFailed, "unknown group config '" + Text(key) + "'");
-  }
   AlterQueueConfigs(globals, group, changes, /*validate_only=*/true);
+  RefuseUnknownGroupConfigs(globals, group, changes);
   const std::set<std::string> topics = RequireQueue(globals, group);
   const ConfigValues configs = WithChanges(ReadQueueConfigs(globals, group), changes);
   if (changes.contains(kDeadLetterTopicConfig)) RefuseLetterLoop(configs, topics);

@@ -4,6 +4,7 @@
 Method: single requests to real brokers. The swarm covers faults, and interop_queues_test.py real clients.
 """
 
+import itertools
 import json
 import shutil
 import tempfile
@@ -237,7 +238,7 @@ class Queues(ClusterTest):
             self.run_ctl(self.node, "group", "reset-offsets", group, "--topic", "t", "--to", "earliest", "--execute")
         self.assertEqual(self.member().join().fetch(), [(0, 0, 1)])
         self.assertIn("is a consumer group", ctl(self.node, "queue", "create", "plain", "--topic", "new").stderr)
-        for noun, typo in (("queue", "share.typo"), ("group", "consumer.typo")):
+        for noun, typo in itertools.product(("queue", "group"), ("share.typo", "consumer.typo", "streams.typo")):
             self.assertIn("unknown group config", ctl(self.node, noun, "config", "delete", "g", typo).stderr)
         self.assertIn("unknown group config", ctl(self.node, "queue", "create", "q", "--topic", "new", "--set", "a=b").stderr)
         self.assertNotIn("new", self.run_ctl(self.node, "topic", "list"))
