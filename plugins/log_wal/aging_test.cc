@@ -66,6 +66,18 @@ TEST_F(AgingTest, SegmentsFollowThePolicy) {
   EXPECT_EQ(segments_after(0, 1), 7U);
 }
 
+TEST_F(AgingTest, EntriesWithoutPayloadsShareOneSegmentOfAnyAge) {
+  rig_->SetPolicy(1, {sizeof(chr_log_policy), 0, 0, 1, 0});
+  rig_->host().EverythingTakes(std::chrono::milliseconds(1));
+  for (uint64_t term = 1; term <= 4; ++term) {
+    Append(1, 1, 0, term);
+    FreeJournal();
+  }
+  EXPECT_EQ(Indexes().size(), 1U);
+  Reopen();
+  ExpectImage(1);
+}
+
 TEST_F(AgingTest, DeletedPayloadsLeaveTheSegmentAndTheJournal) {
   rig_->SetPolicy(1, {sizeof(chr_log_policy), 0, 0, 0, 1});
   for (int i = 0; i < 40; ++i) Append(1, 1);

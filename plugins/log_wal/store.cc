@@ -87,7 +87,8 @@ SegmentPtr Store::SegmentToGrow(const Group& group, uint64_t next_index) const {
   if (!group.segments.empty()) {
     const Segment& last = *group.segments.back();
     const uint64_t age_max = group.policy.segment_ms;
-    const bool old = age_max > 0 && (host_.NowNs() - last.begun_ns) / 1'000'000 >= age_max;
+    // A segment without payloads has nothing to expire. Closing it would give an idle partition one for each election.
+    const bool old = last.log_bytes > 0 && age_max > 0 && (host_.NowNs() - last.begun_ns) / 1'000'000 >= age_max;
     if (!last.closed && !old && last.log_bytes < SegmentBytes(group)) return group.segments.back();
   }
   SegmentPtr segment = NewSegment(group, next_index, 0);
