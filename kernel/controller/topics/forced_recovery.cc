@@ -10,6 +10,7 @@
 #include "kernel/controller/lookup.h"
 #include "kernel/membership/bootstrap.h"
 #include "kernel/metadata/topic_config.h"
+#include "kernel/metadata/topic_name.h"
 #include "kernel/partition/archived_state_loader.h"
 #include "kernel/planner/recovery.h"
 #include "kernel/raft/quorum.h"
