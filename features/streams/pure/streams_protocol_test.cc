@@ -5,6 +5,7 @@
 
 #include <functional>
 
+#include "features/streams/pure/records.h"
 #include "features/streams/pure/status.h"
 #include "features/streams/pure/test_application.h"
 
