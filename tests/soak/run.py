@@ -54,11 +54,11 @@ def in_background(function, *arguments):
 class Soak:
     def __init__(self, cluster, collector, cleanup):
         self.cluster, self.collector, self.ending = cluster, collector, threading.Event()
-        tiered, queued = Tiered(cluster), Queued(cluster)
+        self.tiered, queued = Tiered(cluster), Queued(cluster)
         cleanup.callback(queued.close)
         others = Grouped, Linked, Throttled, Compacted, Transactional, StreamsGroup, Churn, Refused
-        self.workloads = [tiered, queued, *(kind(cluster) for kind in others)]
-        self.levels, self.cycles = Levels(cluster), Cycles(cluster, tiered, queued)
+        self.workloads = [self.tiered, queued, *(kind(cluster) for kind in others)]
+        self.levels, self.cycles = Levels(cluster), Cycles(cluster, self.tiered, queued)
         self.began, self.restarts, self.marks = time.monotonic(), 0, []
 
     def elapsed(self):
@@ -97,13 +97,23 @@ class Soak:
         for done in range(1, count + 1):
             self.run_round(begin + (end - begin) * done / count)
 
+    def lead_tiered_from(self, replicas):
+        self.cluster.ctl("partitions", "move", "--topic", self.tiered.topic, "--replicas", replicas, "--wait")
+        self.cluster.ctl("partitions", "elect", "--topic", self.tiered.topic)
+
+    def warm_up(self):
+        """Has restarts too, so that the survivor has led the others' partitions before it is measured.
+        Only a leader reads the archive, so the survivor leads the tiered topic, whose rereads fill its cache of blocks."""
+        seconds = max(MIN_WARM_UP_SECONDS, SECONDS / 5)
+        self.lead_tiered_from("1,2,3")
+        self.run_rounds(max(2, int(seconds / ROUND_SECONDS)), self.elapsed() + seconds)
+        self.lead_tiered_from("2,3,1")
+        self.cluster.ctl("balance", "unpin", "--topic", self.tiered.topic, login=False)
+
     def operate(self):
         self.sample_until(SECONDS / 10)
         self.upgrade()
-        # The warm-up has restarts too, so that the survivor has led the others' partitions before it is measured.
-        # Its length lets the tiered rereads fill the cache of archive blocks.
-        warm_up = max(MIN_WARM_UP_SECONDS, SECONDS / 5)
-        self.run_rounds(max(2, int(warm_up / ROUND_SECONDS)), self.elapsed() + warm_up)
+        self.warm_up()
         begin, rest = self.elapsed(), SECONDS - self.elapsed()
         rounds = max(4, int(rest / ROUND_SECONDS))
         width, done = max(2, rounds // 4), 0
