@@ -10,6 +10,9 @@ namespace chronik::link_kafka {
 namespace {
 
 constexpr size_t kGroupsPerRequest = 100;
+// A resource type and a config source of DescribeConfigs.
+constexpr int8_t kGroupResource = 32;
+constexpr int8_t kDynamicGroupConfig = 8;
 
 }  // namespace
 
@@ -115,8 +118,6 @@ void GroupReader::ReadShareOffsets(const std::string& broker, const Names& group
 
 // A user that may read only the offsets gets a note, and its link goes on.
 void GroupReader::ReadGroupConfigs(const std::string& broker, const Names& groups) {
-  constexpr int8_t kGroupResource = 32;
-  constexpr int8_t kDynamicGroupConfig = 8;
   std::vector<protocol::DescribeConfigsRequest> requests;
   for (const std::string& name : groups) {
     if (requests.empty() || requests.back().resources.size() == kGroupsPerRequest) requests.emplace_back();
