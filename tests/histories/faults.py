@@ -15,6 +15,7 @@ from chronik_process import BUILD
 
 # A broker does not start on a full disk, or without the directory of snapshot_local.
 FAILED_START = re.compile(r"cannot start: .*(No space left on device|the log store is full|snapshot.local .*Input/output error)")
+FAILED_STORE_START = re.compile(r"store '\w+' is failed: plugin \S+ failed to start .*No space left on device")
 MOVABLE = ("plain", "tiered", "atomic", "copies", "table", "__consumer_offsets", "__transaction_state")
 
 # The counters of `effects` that show a fault at work.
@@ -95,6 +96,15 @@ class Faults:
         for node in nodes:
             if node.broker.process.poll() is not None:
                 self.check_start_failed(node)
+                self.launch([node])
+
+    def restart_stopped(self):
+        """Called between faults. A node runs on without a store that a full disk kept from starting, until it is restarted."""
+        self.check_running(self.target.members)
+        for node in self.target.members:
+            if FAILED_STORE_START.search(node.broker.log, node.log_at_launch):
+                self.effects["starts of stores prevented"] += 1
+                self.shut_down(node)
                 self.launch([node])
 
     def check_start_failed(self, node):
