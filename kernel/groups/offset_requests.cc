@@ -211,17 +211,29 @@ std::set<std::string> SubscriptionsOf(const Group& group) {
   return topics;
 }
 
-// The reply stays ordered by topic and partition.
+std::set<std::string> TopicsOf(const GroupOffsets::Entries& entries) {
+  std::set<std::string> topics;
+  for (auto next = entries.begin(); next != entries.end(); next = entries.upper_bound({next->first.first, INT32_MAX}))
+    topics.insert(next->first.first);
+  return topics;
+}
+
+// The reply stays ordered by topic and partition. The entries are walked beside the partitions, because a search for
+// each partition of a large group would hold the shard.
 void AddUncommitted(const Group& group, const Topics& topics, OffsetFetchReply& reply) {
   const auto committed = static_cast<ptrdiff_t>(reply.partitions.size());
-  std::set<std::string> names;
-  for (const std::string& name : SubscriptionsOf(group)) names.insert(name);
-  for (const auto& one : reply.partitions) names.insert(one.topic);
+  const GroupOffsets::Entries& entries = group.offsets.committed();
+  std::set<std::string> names = SubscriptionsOf(group);
+  names.merge(TopicsOf(entries));
   for (const std::string& name : names) {
     const std::optional<Topics::Topic> topic = topics.Find(name);
+    auto next = entries.lower_bound({name, 0});
     for (PartitionName partition{name, 0}; topic && partition.second < topic->partitions; ++partition.second) {
-      if (group.offsets.Find(partition) == nullptr)
+      if (next != entries.end() && next->first == partition) {
+        ++next;
+      } else {
         reply.partitions.push_back(Lookup(&group, partition, std::nullopt, false, nullptr));
+      }
     }
   }
   std::ranges::inplace_merge(reply.partitions, reply.partitions.begin() + committed, {},

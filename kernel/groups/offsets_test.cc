@@ -195,6 +195,21 @@ TEST(OffsetFetch, OfAllTopics) {
   EXPECT_EQ(reply.partitions[1].offset, 42);
 }
 
+TEST(OffsetFetch, ForTheLagAlsoListsThePartitionsWithoutACommit) {
+  TestCoordinator c;
+  c.topics.Set("s", 2);
+  c.topics.Set("t", 5);
+  for (const int32_t partition : {1, 2, 4}) CommitError(c, CommitOf("t", partition, 40 + partition));
+  CommitError(c, CommitOf("s", 0, 7));
+  OffsetFetch all;
+  all.group = "g";
+  all.with_subscribed = true;
+  std::string listed;
+  for (const auto& one : c.Ask<OffsetFetchReply>(all).partitions)
+    listed += one.topic + std::to_string(one.partition) + "=" + std::to_string(one.offset) + " ";
+  EXPECT_EQ(listed, "s0=7 s1=-1 t0=-1 t1=41 t2=42 t3=-1 t4=44 ");
+}
+
 TEST(OffsetFetch, NeverTellsWhatIsNotCommittedYet) {
   TestCoordinator c;
   CommitError(c, CommitOf("t", 1, 42));
