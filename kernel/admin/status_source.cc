@@ -33,8 +33,9 @@ std::shared_ptr<const ClusterStatus> StatusSource::Get() {
   const std::shared_ptr<const ClusterStatus> before = state.latest;
   lock.unlock();
   const bool has_rates = before && status.taken - before->taken < std::chrono::minutes(2);
-  status.usage = has_rates ? UsageByTopic(status.partitions, before->partitions, status.taken - before->taken)
-                           : UsageByTopic(status.partitions, {}, {});
+  status.usage = has_rates
+                     ? UsageByTopic(status.partitions, SampleTraffic(before->partitions), status.taken - before->taken)
+                     : UsageByTopic(status.partitions, {}, {});
   status.reasons = WhatIsWrong(status.cluster, status.partitions);
   auto latest = std::make_shared<const ClusterStatus>(std::move(status));
   lock.lock();

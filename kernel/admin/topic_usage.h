@@ -21,8 +21,17 @@ struct TopicUsage {
   std::optional<uint64_t> fetched_per_second;
 };
 
-// The rates are the means since `before`, which was reported `elapsed` earlier and may be empty.
-std::map<std::string, TopicUsage> UsageByTopic(std::span<const model::PartitionReport> now,
-                                               std::span<const model::PartitionReport> before, Duration elapsed);
+// The part of a replica's report that a later rate needs.
+struct ReplicaTraffic {
+  uint64_t produced_bytes = 0;
+  uint64_t fetched_bytes = 0;
+};
+using TrafficSample = std::map<GroupId, ReplicaTraffic>;
+
+TrafficSample SampleTraffic(std::span<const model::PartitionReport> partitions);
+
+// The rates are the means since `before`, which was taken `elapsed` earlier and may be empty.
+std::map<std::string, TopicUsage> UsageByTopic(std::span<const model::PartitionReport> now, const TrafficSample& before,
+                                               Duration elapsed);
 
 }  // namespace chronik::admin

@@ -27,7 +27,7 @@ TEST(TopicUsage, SumsReplicasAndSurvivesACounterThatRestarts) {
   using enum raft::Role;
   const std::vector before = {ReplicaWithTraffic(2, kLeader, 1000), ReplicaWithTraffic(3, kFollower, 5000)};
   const std::vector now = {ReplicaWithTraffic(2, kLeader, 3000), ReplicaWithTraffic(3, kFollower, 200)};
-  const TopicUsage usage = UsageByTopic(now, before, std::chrono::seconds(2)).at("t");
+  const TopicUsage usage = UsageByTopic(now, SampleTraffic(before), std::chrono::seconds(2)).at("t");
   EXPECT_EQ(usage.local_bytes, 20U);
   EXPECT_EQ(usage.archived_bytes, 200U);
   EXPECT_EQ(usage.led_archived_bytes, 100U);

@@ -32,6 +32,7 @@ admin::Routes RoutesWithListings(const FeatureHost& host) {
 }  // namespace
 
 Status AddStatusPage(const FeatureHost& host) {
+  using enum admin::NodeParts::Nodes;
   admin::Routes tables = RoutesWithListings(host);
   const admin::Route usage = admin::UsagePart(host.broker.admin());
   admin::Routes served = admin::GroupParts(host.broker);
@@ -40,9 +41,10 @@ Status AddStatusPage(const FeatureHost& host) {
   auto& parts = host.broker.AddService<admin::NodeParts>(std::move(served));
   for (admin::Route& table : tables) {
     const std::optional<admin::Listing> listing = table.options.listing;
-    if (listing && listing->of_each_node) table = parts.OfAllNodes(table, listing->rows);
+    if (listing && listing->of_each_node) table = parts.Merged(kAll, table, listing->rows);
   }
-  tables.push_back(parts.OfAllNodes(usage, "rows"));
+  // This node's usage comes with its status, which saves a second report of all partitions.
+  tables.push_back(parts.Merged(kOthers, usage, "rows"));
 
   const auto listings = std::make_shared<admin::ListingSource>(tables, parts.threads(), IsSecured(host));
   const auto source = std::make_shared<admin::StatusSource>(
@@ -54,8 +56,8 @@ Status AddStatusPage(const FeatureHost& host) {
     if (path == "/") listings->Refresh();  // first, so that the two timeouts overlap
     const auto status = source->Get();
     admin::PageParts more;
-    if (path == "/")
-      more = {graphs->Render(), listings->Render(), admin::SumUsage(listings->BodyOf(admin::kUsagePart))};
+    if (path == "/") more = {graphs->Render(), listings->Render()};
+    if (path == "/" && status) more.usage = admin::SumUsage(status->usage, listings->BodyOf(admin::kUsagePart));
     const model::GroupReport* const group = status ? admin::GroupAt(path, status->groups) : nullptr;
     if (group != nullptr && group->type != "share") more.positions = admin::PositionsOf(parts, group->id);
     return admin::RenderStatusPage(path, status.get(), facts, more);

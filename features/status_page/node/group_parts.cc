@@ -142,7 +142,8 @@ OptionalLog ParseLog(const Json::Value& row) {
 NodeParts::Responses AwaitAll(NodeParts& parts, const char* pattern, const std::string& body) {
   const auto promise = std::make_shared<std::promise<NodeParts::Responses>>();
   std::future<NodeParts::Responses> responses = promise->get_future();
-  parts.AskAll(pattern, body, [promise](NodeParts::Responses all) { promise->set_value(std::move(all)); });
+  parts.AskEach(NodeParts::Nodes::kAll, pattern, body,
+                [promise](NodeParts::Responses all) { promise->set_value(std::move(all)); });
   return responses.wait_for(std::chrono::seconds(1)) == std::future_status::ready ? responses.get()
                                                                                   : NodeParts::Responses();
 }

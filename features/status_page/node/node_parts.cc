@@ -22,6 +22,7 @@ constexpr size_t kPartBytesMax = 2 << 20;
 
 std::string MergeRows(const NodeParts::Responses& responses, const char* field, const char* ranked_by) {
   Json::Value out;
+  out[field] = Json::arrayValue;
   std::vector<Json::Value> rows;
   for (const auto& [node, response] : responses) {
     const Json::Value body = ParseObject(response);
@@ -75,10 +76,12 @@ void NodeParts::Ask(NodeId node, const std::string& request, Callback<std::strin
                       });
 }
 
-void NodeParts::AskAll(const std::string& pattern, const std::string& body, Callback<Responses> done) {
-  context_.executor.Post([this, request = pattern + '\n' + body, done = std::move(done)]() mutable {
+void NodeParts::AskEach(Nodes asked, const std::string& pattern, const std::string& body, Callback<Responses> done) {
+  context_.executor.Post([this, asked, request = pattern + '\n' + body, done = std::move(done)]() mutable {
     std::set<NodeId> nodes{context_.self()};
     for (const metadata::Broker& broker : context_.state().image->Brokers()) nodes.insert(broker.id);
+    if (asked == Nodes::kOthers) nodes.erase(context_.self());
+    if (nodes.empty()) return done({});
     const auto gather = std::make_shared<Gather<std::string>>(
         nodes.size(), [nodes, done = std::move(done)](std::vector<std::string> bodies) mutable {
           Responses responses;
@@ -92,13 +95,13 @@ void NodeParts::AskAll(const std::string& pattern, const std::string& body, Call
   });
 }
 
-Route NodeParts::OfAllNodes(const Route& part, const char* rows) {
+Route NodeParts::Merged(Nodes asked, const Route& part, const char* rows) {
   Route route = part;
   std::optional<Listing>& listing = route.options.listing;
   if (listing && context_.settings.clustered()) listing->columns.insert(listing->columns.begin(), {"Node", "node"});
-  route.handle = [this, pattern = part.pattern, rows, ranked_by = listing ? listing->ranked_by : nullptr](
+  route.handle = [this, asked, pattern = part.pattern, rows, ranked_by = listing ? listing->ranked_by : nullptr](
                      const Request&, Responder reply) {
-    AskAll(pattern, "", reply.Rendering([rows, ranked_by](const Responses& responses) {
+    AskEach(asked, pattern, "", reply.Rendering([rows, ranked_by](const Responses& responses) {
       return MergeRows(responses, rows, ranked_by);
     }));
   };

@@ -3,6 +3,7 @@
 // operators. Its body and its response are JSON.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>
@@ -15,8 +16,10 @@ namespace chronik::admin {
 
 class NodeParts final : public broker::Service {
  public:
-  // Has every registered node. One that is down, late or of an older release has an empty response.
+  // Has every node that was asked. One that is down, late or of an older release has an empty response.
   using Responses = std::map<NodeId, std::string>;
+  // Which of the registered nodes are asked.
+  enum class Nodes : uint8_t { kAll, kOthers };
 
   NodeParts(broker::BrokerNode& node, Routes parts);
 
@@ -24,9 +27,9 @@ class NodeParts final : public broker::Service {
   Threads threads() const { return {*context_.environment.reports, context_.executor}; }
 
   // Any thread. Calls back on shard 0.
-  void AskAll(const std::string& pattern, const std::string& body, Callback<Responses> done);
-  // Returns a route whose response has the `rows` of all nodes, each with its "node", and the nodes that are "missing".
-  Route OfAllNodes(const Route& part, const char* rows);
+  void AskEach(Nodes asked, const std::string& pattern, const std::string& body, Callback<Responses> done);
+  // Returns a route whose response has the nodes' `rows`, each with its "node", and the nodes that are "missing".
+  Route Merged(Nodes asked, const Route& part, const char* rows);
 
  private:
   void Ask(NodeId node, const std::string& request, Callback<std::string> done);

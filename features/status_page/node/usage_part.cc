@@ -20,10 +20,10 @@ struct UsageSample {
   std::string Renew(const std::vector<model::PartitionReport>& reports) {
     const auto now = std::chrono::steady_clock::now();
     if (!response.empty() && now - taken < kRateIntervalMin) return response;
-    if (now - taken > kRateIntervalMax) replicas.clear();
+    if (now - taken > kRateIntervalMax) traffic.clear();
     Json::Value out;
     out["rows"] = Json::arrayValue;
-    for (const auto& [topic, usage] : UsageByTopic(reports, replicas, now - taken)) {
+    for (const auto& [topic, usage] : UsageByTopic(reports, traffic, now - taken)) {
       Json::Value& row = out["rows"].append(Json::Value());
       row["topic"] = topic;
       row["local"] = Json::UInt64{usage.local_bytes};
@@ -31,13 +31,12 @@ struct UsageSample {
       if (usage.produced_per_second) row["in"] = Json::UInt64{*usage.produced_per_second};
       if (usage.fetched_per_second) row["out"] = Json::UInt64{*usage.fetched_per_second};
     }
-    replicas = reports;
-    std::erase_if(replicas, [](const model::PartitionReport& report) { return !report.local; });
+    traffic = SampleTraffic(reports);
     taken = now;
     return response = Text(out);
   }
 
-  std::vector<model::PartitionReport> replicas;
+  TrafficSample traffic;
   std::chrono::steady_clock::time_point taken;
   std::string response;
 };
@@ -57,10 +56,12 @@ Route UsagePart(broker::Admin& broker) {
   return {"GET", kUsagePart, Right::kDescribe, serve};
 }
 
-ClusterUsage SumUsage(const Json::Value& response) {
-  ClusterUsage sums;
-  for (const Json::Value& node : response["missing"]) sums.missing.emplace_back(node.asUInt64());
-  for (const Json::Value& row : response["rows"]) {
+ClusterUsage SumUsage(const std::map<std::string, TopicUsage>& own, const Json::Value& others) {
+  if (!others["rows"].isArray()) return {};
+  ClusterUsage sums{own, {}};
+  for (auto& [topic, usage] : sums.topics) usage.archived_bytes = usage.led_archived_bytes;
+  for (const Json::Value& node : others["missing"]) sums.missing.emplace_back(node.asUInt64());
+  for (const Json::Value& row : others["rows"]) {
     if (!row["topic"].isString()) continue;
     TopicUsage& usage = sums.topics[row["topic"].asString()];
     usage.local_bytes += CountIn(row["local"]);

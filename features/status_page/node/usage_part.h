@@ -23,7 +23,7 @@ struct ClusterUsage {
 
 // Its response has "rows". `broker` outlives it.
 Route UsagePart(broker::Admin& broker);
-// Adds up the response of NodeParts::OfAllNodes.
-ClusterUsage SumUsage(const Json::Value& response);
+// Adds this node's usage to the merged response of the others. The result is empty while there is no such response.
+ClusterUsage SumUsage(const std::map<std::string, TopicUsage>& own, const Json::Value& others);
 
 }  // namespace chronik::admin

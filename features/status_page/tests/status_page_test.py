@@ -32,11 +32,12 @@ class StatusPage(ClusterTest):
             wait_until(lambda: produce(self.clients[2], "far", batch_of([[]], value=bytes(400_000)))["error_code"] == 0,
                        30, "a write")
 
-    def await_row(self, path, pattern):
-        wait_until(lambda: any(re.search(pattern, row) for row in rows_of(self.cluster.nodes[1].http(path)[1])), 30, pattern)
+    def await_row(self, path, pattern, node=1):
+        wait_until(lambda: any(re.search(pattern, row) for row in rows_of(self.cluster.nodes[node].http(path)[1])), 30, pattern)
 
     def test_it_adds_up_all_nodes_and_names_a_missing_one(self):
-        self.await_row("/", r"^far \| 1 \| 1 \| 0 \| 0 \| [0-9.]+ MiB")
+        for node in 1, 2:  # the node that has the replica counts it once, too
+            self.await_row("/", r"^far \| 1 \| 1 \| 0 \| 0 \| 1\.\d MiB", node)
         self.await_row("/", r"^2 \| .* \| far$")  # the client of node 2
         self.await_row("/", r"^3 \| default \|")  # the store of node 3
         self.cluster.nodes[2].kill()
