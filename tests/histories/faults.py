@@ -15,6 +15,7 @@ from chronik_process import BUILD
 
 # A broker does not start on a full disk, or without the directory of snapshot_local.
 FAILED_START = re.compile(r"cannot start: .*(No space left on device|the log store is full|snapshot.local .*Input/output error)")
+# A broker runs on without a store that could not start, unless that is the default one.
 FAILED_STORE_START = re.compile(r"store '\w+' is failed: plugin \S+ failed to start .*No space left on device")
 MOVABLE = ("plain", "tiered", "atomic", "copies", "table", "__consumer_offsets", "__transaction_state")
 
@@ -98,8 +99,8 @@ class Faults:
                 self.check_start_failed(node)
                 self.launch([node])
 
-    def restart_stopped(self):
-        """Called between faults. A node runs on without a store that a full disk kept from starting, until it is restarted."""
+    def repeat_failed_starts(self):
+        """Restarts the nodes that a fault kept from starting, or from starting one of their stores. For use between faults."""
         self.check_running(self.target.members)
         for node in self.target.members:
             if FAILED_STORE_START.search(node.broker.log, node.log_at_launch):

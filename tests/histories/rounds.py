@@ -120,7 +120,7 @@ class Round:
             outlasts_timeouts = self.random.random() < 0.06  # those of the ISR, of connections and of metadata requests
             time.sleep(13 if outlasts_timeouts else self.random.uniform(0.3, 3.5))
         time.sleep(self.random.uniform(0.1, 2.5))
-        self.faults.restart_stopped()
+        self.faults.repeat_failed_starts()
         self.faults.count_moved_replicas()
 
     def install(self, node, old):
@@ -147,7 +147,7 @@ class Round:
 
     def require(self, condition, failure):
         def holds():
-            self.faults.restart_stopped()
+            self.faults.repeat_failed_starts()
             return condition()
 
         if not within(self.plan.recovery_seconds, holds):
