@@ -26,8 +26,8 @@ chronik_folders(
   kernel/partition kernel/controller
   kernel/coordinator kernel/broker kernel/api kernel/server kernel/security/auth
   kernel/admin kernel/main
-  features
-  plugins/log_wal plugins/metrics_prometheus plugins/transport_tcp plugins/transport_common plugins/discovery_static)
+  plugins/log_wal plugins/metrics_prometheus plugins/transport_tcp plugins/transport_common plugins/discovery_static
+  features)
 if(NOT CHRONIK_EXTRAS)
   include(BrokerOnly)
   return()

@@ -1,11 +1,12 @@
 # Precompiled headers that the C++ targets share. Parsing headers and instantiating their templates is most of the time that a
 # small source takes. `.ci/run headers` and clang-tidy compile without them, and so find a missing include.
 set(_chronik_product_headers
-  <algorithm> <array> <atomic> <charconv> <chrono> <condition_variable> <deque> <filesystem> <functional> <map> <memory> <mutex>
-  <optional> <ranges> <set> <span> <sstream> <string> <string_view> <thread> <unordered_map> <utility> <variant> <vector>)
-set(_chronik_test_headers <gtest/gtest.h> <gmock/gmock.h> <fstream> <future> <random> ${_chronik_product_headers})
+  <algorithm> <array> <atomic> <charconv> <chrono> <cmath> <condition_variable> <deque> <filesystem> <fstream> <functional> <future>
+  <map> <memory> <mutex> <optional> <random> <ranges> <set> <span> <sstream> <string> <string_view> <thread> <unordered_map>
+  <unordered_set> <utility> <variant> <vector>)
+set(_chronik_test_headers <gtest/gtest.h> <gmock/gmock.h> ${_chronik_product_headers})
 
-# With clang, two layers of the kernel also precompile the headers that nearly all of their units include.
+# With clang, two layers of the kernel also precompile the headers that many of their units include.
 set(_chronik_lower_folders kernel/metadata kernel/security kernel/archive kernel/health kernel/planner kernel/membership
   kernel/partition/entries kernel/security/auth)
 set(_chronik_lower_headers [["kernel/metadata/command.h"]] [["kernel/metadata/image.h"]] [["kernel/model/settings.h"]])
@@ -17,8 +18,9 @@ foreach(feature IN LISTS CHRONIK_FEATURES)
   list(APPEND _chronik_lower_folders features/${feature}/pure)
   list(APPEND _chronik_upper_folders features/${feature} features/${feature}/node)
 endforeach()
-set(_chronik_upper_headers [["kernel/broker/broker_node.h"]] [["kernel/controller/main/controller.h"]]
-  [["kernel/partition/partition_manager.h"]] [["cmake/precompiled_templates.h"]])
+set(_chronik_upper_headers [["kernel/api/group_call.h"]] [["kernel/api/lookup.h"]] [["kernel/api/table.h"]]
+  [["kernel/broker/broker_node.h"]] [["kernel/broker/shard_coordinators.h"]] [["kernel/controller/main/controller.h"]]
+  [["kernel/main/feature_host.h"]] [["kernel/partition/partition_manager.h"]] [["cmake/precompiled_templates.h"]])
 
 # CMake's prologue would make the project's headers system headers, which draw no warnings.
 set(CMAKE_PCH_PROLOGUE "")
@@ -68,6 +70,9 @@ function(chronik_precompile target kind)
     _chronik_precompile_flags(${owner} ${kind})
     target_link_libraries(${owner} PRIVATE chronik_interfaces)
     target_precompile_headers(${owner} PRIVATE ${headers})
+    if(owner MATCHES upper)
+      add_dependencies(${owner} chronik_protocol)  # for its generated headers
+    endif()
     if(CHRONIK_CLANG)
       _chronik_keep_out_of_ccache(${owner})
     endif()

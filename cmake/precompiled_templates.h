@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "kernel/groups/request.h"
+#include "kernel/metadata/apply.h"
 #include "kernel/metadata/command.h"
 #include "kernel/txn/request.h"
 
@@ -17,7 +18,8 @@ void MoveAndDestroy(Variants&... variants) {
 }
 
 inline auto Instantiate() {
-  return &MoveAndDestroy<groups::Request, groups::Response, txn::Request, txn::Response, metadata::Command>;
+  return &MoveAndDestroy<groups::Request, groups::Response, txn::Request, txn::Response, metadata::Command,
+                         metadata::Effect>;
 }
 
 }  // namespace chronik::precompiled

@@ -5,6 +5,8 @@
 
 namespace chronik::metadata {
 
+ImageEditor::ImageEditor(const MetadataImage& base) : image_(std::make_shared<MetadataImage>(base)) {}
+
 void ImageEditor::PutBroker(Broker broker) {
   const NodeId id = broker.id;
   image_->brokers_.Put(id, std::move(broker));
@@ -21,6 +23,10 @@ void ImageEditor::SetBrokerConfigs(NodeId node, ConfigMap configs) {
   all->erase(node);
   if (!configs.empty()) all->emplace(node, std::move(configs));
   image_->broker_configs_ = std::move(all);
+}
+
+void ImageEditor::SetClients(ClientState state) {
+  image_->clients_ = std::make_shared<const ClientState>(std::move(state));
 }
 
 void ImageEditor::PutRetired(NodeId node, uint32_t generation) { image_->retired_.Put(node, generation); }
@@ -50,6 +56,10 @@ void ImageEditor::DropTopic(const Topic& topic) {
   image_->by_name_.Erase(topic.name);
   image_->collision_keys_.Erase(TopicCollisionKey(topic.name));
 }
+
+void ImageEditor::PutKeptTopic(const KeptTopicPtr& topic) { image_->kept_topics_.Put(topic->id, topic); }
+
+void ImageEditor::DropKeptTopic(const TopicId& id) { image_->kept_topics_.Erase(id); }
 
 void ImageEditor::AddTombstones(GroupId first, GroupId last) {
   auto& ranges = image_->deleted_groups_;

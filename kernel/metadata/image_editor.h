@@ -15,7 +15,7 @@ namespace chronik::metadata {
 
 class ImageEditor {
  public:
-  explicit ImageEditor(const MetadataImage& base) : image_(std::make_shared<MetadataImage>(base)) {}
+  explicit ImageEditor(const MetadataImage& base);
 
   // What stands in the copy so far.
   const MetadataImage& image() const { return *image_; }
@@ -31,13 +31,13 @@ class ImageEditor {
   void PutBroker(Broker broker);
   void DropBroker(NodeId node);  // leaves its generation
   void SetBrokerConfigs(NodeId node, ConfigMap configs);
-  void SetClients(ClientState state) { image_->clients_ = std::make_shared<const ClientState>(std::move(state)); }
+  void SetClients(ClientState state);
   void PutRetired(NodeId node, uint32_t generation);
   // Adds a topic or replaces the one of its id; its partitions only grow.
   void PutTopic(const TopicPtr& topic);
   void DropTopic(const Topic& topic);  // leaves tombstones of its groups
-  void PutKeptTopic(const KeptTopicPtr& topic) { image_->kept_topics_.Put(topic->id, topic); }
-  void DropKeptTopic(const TopicId& id) { image_->kept_topics_.Erase(id); }
+  void PutKeptTopic(const KeptTopicPtr& topic);
+  void DropKeptTopic(const TopicId& id);
   void AddTombstones(GroupId first, GroupId last);
   void RaiseNextGroupId(GroupId at_least) { image_->next_group_id_ = std::max(image_->next_group_id_, at_least); }
   void RaiseNextProducerId(ProducerId at_least) {
