@@ -114,7 +114,7 @@ constexpr Mutant kMutants[] = {
     {"copy_ignores_the_lease", "a copy deletes the original's topic", "swarm:one-node,tiering,second-copy", 20, 1},
     {"young_copy_takes_the_lease", "a snapshot ousts its original", "swarm:one-node,tiering,second-copy", 20, 5},
     {"abandoned_chunks_are_garbage", "the last copy is deleted", "swarm:tiering,failover", 20, 1},
-    {"replica_trusts_the_uploader", "a chunk that is gone", "swarm:one-node,tiering,emptied-sink", 20, 10},
+    {"replica_trusts_the_uploader", "a chunk that is gone", "swarm:one-node,tiering,emptied-sink", 20, 4},
     {"hung_disk_is_healthy", "clients wait while health is good", "swarm:one-node,lasting-fault", 20, 2},
     {"safe_to_stop_ignores_links", "the others cannot reach each other", "swarm:safe-stop", 60, 5},
     {"broken_link_is_not_relayed", "a node misses the metadata", "swarm:broken-link", 20, 1},

@@ -210,6 +210,10 @@ bool EnableTiering(World& world, const std::string& topic) {
                     {"local.retention.bytes", world.random().OneIn(2) ? "1" : "3000"}});
 }
 
+bool KeepTieredRecordsOnDisk(World& world, const std::string& topic) {
+  return Configure(world, topic, {{"local.retention.bytes", "-2"}});
+}
+
 bool DeleteRecords(World& world, const model::PartitionRef& ref, Offset before) {
   Offset& allowed = world.ledger.partitions.at(ref.group).deleted_before;
   allowed = std::max(allowed, before);

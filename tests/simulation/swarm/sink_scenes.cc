@@ -81,6 +81,11 @@ void OtherSink(World& world, Traffic& traffic) {
 void EmptiedSink(World& world, Traffic& traffic) {
   const bool all = world.random().OneIn(2);
   const bool idle = world.random().OneIn(2);
+  // Records that are archived and still on a disk tempt a replica to drop their last copy, once local retention
+  // returns.
+  const bool kept =
+      world.Has(Feature::kTiering) && world.random().OneIn(2) && KeepTieredRecordsOnDisk(world, kTieredTopic);
+  if (kept) traffic.RunFor(1s);
   if (!idle) traffic.Start();
   world.client.Sleep(1s);
   std::erase_if(world.bucket, [&](const auto&) { return all || world.random().OneIn(4); });
@@ -91,6 +96,7 @@ void EmptiedSink(World& world, Traffic& traffic) {
         partition.deleted_before = std::max(partition.deleted_before, replica->first_offset());
     }
   }
+  if (kept) EnableTiering(world, kTieredTopic);
   world.client.Sleep(2s);
   traffic.Finish();
   SkipLostChunks(world);
