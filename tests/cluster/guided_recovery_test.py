@@ -201,7 +201,10 @@ class GuidedRecovery(ClusterTest):
         self.assertIn("# On node 2: Start it", ctl(one, "recover", "--lost", 3, "--accept-loss").stdout)
         self.assertIsNone(admin(one, "GET", "/v1/cluster")[1]["metadata"]["leader"], "node 2 may still return")
         done = ctl(one, "--format", "json", "recover", "--lost", "2,3", "--accept-loss")
-        self.assertEqual(json.loads(done.stdout)["recovered"], ["the metadata", "t-0", *(f"wide-{n}" for n in range(4))], done)
+        # A partition's recovery is repeated until its leader has stepped down, so the partitions finish in any order.
+        recovered = json.loads(done.stdout)["recovered"]
+        self.assertEqual(recovered[:1], ["the metadata"], done)
+        self.assertCountEqual(recovered[1:], ["t-0", *(f"wide-{n}" for n in range(4))], done)
         self.assertIn("accepting this loss: t-0:", done.stderr)
         self.assertEqual(read_all(one.address, "t"), self.written)
 
