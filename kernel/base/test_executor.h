@@ -40,6 +40,14 @@ class TestThreads {
 
     // While held, what was posted here waits: the way to let other threads win a race.
     void Hold(bool held) { held_ = held; }
+    // The timers of a real thread end with it. A task's destructor may cancel another timer, so the tasks go last.
+    void DropTimers() {
+      std::vector<Task> dropped;
+      for (auto& [when, timer] : all_.timers_) {
+        if (timer.thread == this) dropped.push_back(std::move(timer.task));
+      }
+      std::erase_if(all_.timers_, [this](const auto& timer) { return timer.second.thread == this; });
+    }
 
    private:
     friend class TestThreads;

@@ -61,6 +61,10 @@ class TestBroker {
     broker->Stop([&stopped] { stopped = true; });
     threads.Run();
     CHRONIK_CHECK(stopped) << "the broker does not stop";
+    // A broker may be destroyed only after its threads have ended, because its timers refer to it.
+    for (TestThreads::Thread* const shard : shards) shard->DropTimers();
+    control.DropTimers();
+    threads.Run();
     broker.reset();
     return stopped;
   }

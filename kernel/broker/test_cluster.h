@@ -136,6 +136,10 @@ class ClusterTest : public testing::Test {
     node.broker->Stop([&stopped] { stopped = true; });
     threads_.Run();
     ASSERT_TRUE(stopped);
+    // A broker may be destroyed only after its threads have ended, because its timers refer to it.
+    for (TestThreads::Thread* const shard : node.shards) shard->DropTimers();
+    node.control.DropTimers();
+    threads_.Run();
     node.broker.reset();
     threads_.Run();
   }
