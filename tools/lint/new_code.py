@@ -22,7 +22,7 @@ import tree
 from clang_tidy import PROGRAM, ClangTidy, is_test
 
 RELEASE = "e8fb092"
-BASELINE = "49a064dc"
+BASELINE = "3e3f0fac"
 UNLINTED = pathlib.Path("tools/lint/unlinted.txt")
 SHELL_SHEBANG = re.compile(rb"#!.*\b(ba)?sh\b")
 
