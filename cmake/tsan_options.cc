@@ -16,5 +16,10 @@ extern "C" const char* __tsan_default_suppressions() {
       "race:^ASN1_STRING_cmp$\n"
       // localtime, called by glog: the C library's lock around the time zone is its own, which ThreadSanitizer cannot
       // see.
-      "race:^tzset_internal$\n";
+      "race:^tzset_internal$\n"
+      // CredentialCache rethrows one Error in several threads. An Error never changes, and the count of references that
+      // delays its destruction is inside libstdc++, which is not instrumented.
+      "race:^chronik::sdk::v1::Error::\n"
+      // librdkafka is not instrumented, so its atomic counts of references are invisible.
+      "called_from_lib:librdkafka.so.1\n";
 }

@@ -138,8 +138,7 @@ chronik_python_test(long_crash_test FILE cluster/crash_test.py TIMEOUT 900 LABEL
 if(TARGET transport_tcp)
   chronik_python_test(store_moves_test FILE cluster/storage_test.py TIMEOUT 600 LABEL cluster TESTS Moves)
 endif()
-# Some commands of chronikctl use librdkafka, whose threads crash under ThreadSanitizer (tools/bench/CMakeLists.txt).
-if(TARGET transport_tcp AND TARGET chronikctl AND NOT CHRONIK_SANITIZE STREQUAL "thread")
+if(TARGET transport_tcp AND TARGET chronikctl)
   chronik_python_test(ctl_test FILE cli/ctl_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(version_test FILE cli/version_test.py TIMEOUT 600 LABEL cluster)
   chronik_python_test(node_security_test FILE cluster/node_security_test.py TIMEOUT 600 LABEL cluster)

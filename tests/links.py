@@ -11,7 +11,7 @@ import confluent_kafka
 from confluent_kafka import TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
-from chronik_process import BUILD, UNDER_TSAN, deadline_for, wait_until
+from chronik_process import BUILD, deadline_for, wait_until
 from cluster_nodes import ClusterTest, Writer, admin, ctl, read_records
 
 QUICK = {"log_level": 0, "retry.backoff.ms": 20, "reconnect.backoff.max.ms": 200, "topic.metadata.refresh.fast.interval.ms": 20}
@@ -102,8 +102,6 @@ class LinkTest(ClusterTest):
         return self.run_ctl(node, "link", command, "move", *options)
 
     def verify(self, node, *topics, exit_code=0):
-        if UNDER_TSAN:  # the command reads with librdkafka, whose threads crash there
-            return
         chosen = [word for topic in topics for word in ("--topic", topic)]
         result = ctl(node, "link", "verify", "move", "--within", int(deadline_for(30)), *chosen)
         self.assertEqual(result.returncode, exit_code, result.stdout + result.stderr)

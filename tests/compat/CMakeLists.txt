@@ -11,12 +11,9 @@ chronik_python_test(compat_linked_test FILE linked_data_test.py TIMEOUT 600 LABE
 chronik_python_test(compat_surface_test FILE surface_test.py TIMEOUT 900 LABEL compat TESTS Current Detection)
 chronik_python_test(compat_sdk_test FILE sdk_test.py TIMEOUT 600 LABEL compat TESTS Current)
 chronik_python_test(compat_behaviour_test FILE behaviour_test.py TIMEOUT 600 LABEL compat TESTS Detection)
-# chronikctl does not run under ThreadSanitizer.
-if(NOT CHRONIK_SANITIZE STREQUAL "thread")
-  chronik_python_test(compat_aged_test FILE aged_data_test.py TIMEOUT 600 LABEL compat TESTS Recorded)
-  chronik_python_test(compat_upgrade_test FILE upgrade_test.py TIMEOUT 600 LABEL compat TESTS WithCeiling)
-  chronik_python_test(compat_recovered_ids_test FILE recovered_ids_test.py TIMEOUT 600 LABEL compat TESTS Current)
-endif()
+chronik_python_test(compat_aged_test FILE aged_data_test.py TIMEOUT 600 LABEL compat TESTS Recorded)
+chronik_python_test(compat_upgrade_test FILE upgrade_test.py TIMEOUT 600 LABEL compat TESTS WithCeiling)
+chronik_python_test(compat_recovered_ids_test FILE recovered_ids_test.py TIMEOUT 600 LABEL compat TESTS Current)
 
 # These run the releases' own programs. The first of them to start builds those from git.
 foreach(name IN ITEMS stored_data stretched_data linked_data aged_data surface sdk upgrade recovered_ids)

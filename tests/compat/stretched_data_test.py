@@ -9,7 +9,7 @@ import pathlib
 import tempfile
 import unittest
 
-from chronik_process import BUILD, UNDER_TSAN
+from chronik_process import BUILD
 from releases import build_of, releases_since
 from secure_nodes import authenticate, connect, login
 from stored_content import await_no_problems, differences
@@ -56,8 +56,7 @@ class StretchedChecks(Checks):
     def check_restores(self, archive):
         with StretchedNodes() as stored:
             expected = stored.unpack(archive)
-            if not UNDER_TSAN:
-                self.assertEqual(offline(stored, "verify")["problems"], [])
+            self.assertEqual(offline(stored, "verify")["problems"], [])
             with restored_from(stored.sink, BUILD) as nodes:
                 self.check_content(nodes, expected["restored"])
                 nodes.kill()

@@ -35,7 +35,7 @@ def observe_links(observer, stored, first):
     for step in ("check", "create"):
         observer.route(first, "POST", f"/v1/links/{step}", body={"name": "routed", "source": source, "topics": "routed"})
         observer.command(first, f"link {step}", "commanded", "--source", source, "--topics", "commanded")
-    for name in ("routed", "commanded") if observer.with_tools else ("routed",):
+    for name in ("routed", "commanded"):
         await_copied(stored, name)
     observer.command(first, "link verify", "commanded")
     # Around a pause the lag of a copy is null, and only that of a promoted topic is a number.

@@ -97,11 +97,8 @@ def bench_items(programs):
             yield from (f"flag chronik-bench --{flag}" for flag in re.findall(r"(?m)^    -(\w+) \(", part))
 
 
-def observe_offline(programs, with_tools=True):
-    items = set(chronikd_items(programs))
-    if with_tools:
-        items.update(chronikctl_items(programs), plugin_option_items(programs), bench_items(programs))
-    return items
+def observe_offline(programs):
+    return {*chronikd_items(programs), *chronikctl_items(programs), *plugin_option_items(programs), *bench_items(programs)}
 
 
 def every_key_configs(programs):

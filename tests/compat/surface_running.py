@@ -55,8 +55,8 @@ nodes = [{{ id = 1, addr = "127.0.0.1:{client}", rpc_addr = "127.0.0.1:{rpc}" }}
 
 
 class Observer:
-    def __init__(self, programs, with_tools):
-        self.programs, self.with_tools, self.items = programs, with_tools, set()
+    def __init__(self, programs):
+        self.programs, self.items = programs, set()
 
     def collect(self, name, attempt, awaited=()):
         """Repeats `attempt` until it returns items, and among them one that contains each text of `awaited`."""
@@ -89,8 +89,7 @@ class Observer:
                     items.append(f"exit code {status} of chronikctl {command}")
                     items += [item for value in json_values(result.stdout) for item in json_items(name, value)]
             return items
-        if self.with_tools:
-            self.collect(name, attempt, awaited)
+        self.collect(name, attempt, awaited)
 
     def metrics(self, nodes, awaited=()):
         self.collect("/metrics", lambda: [item for node in nodes for item in metric_items(node.http("/metrics")[1])], awaited)
@@ -192,8 +191,8 @@ def observe_other_plugins(observer):
             observer.metrics([node])
 
 
-def observe_running(programs, release, with_tools=True):
-    observer = Observer(programs, with_tools)
+def observe_running(programs, release):
+    observer = Observer(programs)
     observe_one_node(observer, release / "one_node_stopped.tar.xz")
     if release in releases_since(2):
         observe_stretched(observer, release / STRETCHED)

@@ -5,40 +5,32 @@ Method: the current programs are observed as the release's were, and the result 
 """
 
 import pathlib
-import re
 import tempfile
 import unittest
 
 import surface
 import yaml
-from chronik_process import BUILD, UNDER_TSAN
+from chronik_process import BUILD
 from releases import CHART_VALUES, RELEASES, SOURCE, build_of, releases_since
 from surface_offline import chronikd_items, observe_offline, run
 from surface_running import observe_running
 
-# chronikctl and chronik-bench link librdkafka, whose C11 threads crash under ThreadSanitizer.
-OF_TOOLS = re.compile(r"chronikctl|chronik-bench|^option ")
-
-
-def released(release, file):
-    return {item for item in surface.load(release / file) if not (UNDER_TSAN and OF_TOOLS.search(item))}
-
 
 class Current(unittest.TestCase):
     def check_contains(self, release, file, current):
-        lost = surface.missing(released(release, file), current)
+        lost = surface.missing(surface.load(release / file), current)
         if lost:
             self.fail(f"this build lacks what release {release.name} had:\n  " + "\n  ".join(lost))
 
     def test_flags_commands_keys_and_variables(self):
         self.assertTrue(RELEASES)
-        current = observe_offline(BUILD, with_tools=not UNDER_TSAN)
+        current = observe_offline(BUILD)
         for release in RELEASES:
             self.check_contains(release, "surface_offline.txt", current)
 
     def test_routes_json_metrics_and_kafka_apis(self):
         for release in RELEASES:
-            current = observe_running(BUILD, release, with_tools=not UNDER_TSAN)
+            current = observe_running(BUILD, release)
             self.check_contains(release, "surface_running.txt", current)
 
     def test_chart_values(self):

@@ -1,6 +1,5 @@
 # Runs the commands of the manual (deployment, operations, recovery, migration) against real brokers.
-# Not under ThreadSanitizer, where chronikctl crashes in librdkafka's threads.
-if(TARGET chronikctl AND TARGET transport_tcp AND TARGET discovery_dns AND NOT CHRONIK_SANITIZE STREQUAL "thread")
+if(TARGET chronikctl AND TARGET transport_tcp AND TARGET discovery_dns)
   chronik_python_test(manual_test FILE manual_test.py TIMEOUT 900 LABEL cluster TESTS Manual)
   chronik_python_test(manual_layouts_test FILE manual_test.py TIMEOUT 3600 LABEL faults CONFIGURATION faults TESTS OtherLayouts)
   chronik_python_test(developer_pages_test FILE developer_pages_test.py TIMEOUT 900 LABEL cluster)

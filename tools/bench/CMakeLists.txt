@@ -11,10 +11,6 @@ target_link_libraries(sync_delay PRIVATE ${CMAKE_DL_LIBS})
 set_target_properties(sync_delay PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib)
 
 # chronik-bench: produce, consume and latency figures of any Kafka-compatible broker, by librdkafka, as JSON.
-# librdkafka starts its threads by thrd_create, which the ThreadSanitizer of gcc 12 does not know: every one of them crashes.
-if(CHRONIK_SANITIZE STREQUAL "thread")
-  return()
-endif()
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET rdkafka)
 find_package(gflags REQUIRED)

@@ -1,8 +1,4 @@
 # Datacenters, with real brokers.
-# Some commands of chronikctl use librdkafka, whose threads crash under ThreadSanitizer.
-if(CHRONIK_SANITIZE STREQUAL "thread")
-  return()
-endif()
 chronik_python_test(datacenters_test FILE datacenters_test.py TIMEOUT 900 LABEL cluster)
 chronik_python_test(datacenters_test_thrift FILE datacenters_test.py TIMEOUT 900 LABEL faults CONFIGURATION faults
   TRANSPORT transport_thrift)

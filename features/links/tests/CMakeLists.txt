@@ -1,10 +1,6 @@
 # Links between real brokers.
 chronik_python_test(links_test FILE links_test.py TIMEOUT 600 LABEL cluster TESTS Clusters)
 set_property(TEST links_test APPEND PROPERTY LABELS sanitize)
-# Some commands of chronikctl use librdkafka, whose threads crash under ThreadSanitizer.
-if(CHRONIK_SANITIZE STREQUAL "thread")
-  return()
-endif()
 chronik_python_test(link_operations_test FILE links_test.py TIMEOUT 600 LABEL cluster TESTS Operations)
 chronik_python_test(link_kafka_conformance FILE links_test.py TIMEOUT 600 LABEL cluster TESTS Kit)
 chronik_python_test(link_check_test FILE link_check_test.py TIMEOUT 600 LABEL cluster)

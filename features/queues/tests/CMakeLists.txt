@@ -1,8 +1,4 @@
 # Queues on real brokers.
-# Some commands of chronikctl use librdkafka, whose threads crash under ThreadSanitizer.
-if(CHRONIK_SANITIZE STREQUAL "thread")
-  return()
-endif()
 chronik_python_test(queues_test FILE queues_test.py TIMEOUT 600 LABEL cluster)
 chronik_python_test(queue_commands_test FILE queue_commands_test.py TIMEOUT 600 LABEL cluster)
 chronik_python_test(key_order_test FILE key_order_test.py TIMEOUT 300 LABEL cluster)
