@@ -421,6 +421,8 @@ Status Node::Start() {
   CHRONIK_RETURN_IF_ERROR(n.StartDiscovery());
   CHRONIK_RETURN_IF_ERROR(n.MakeBroker());
   CHRONIK_RETURN_IF_ERROR(AddFeatures({n.setup, n.resources, n.services, n.runner, *n.broker, n.Facts(), n.features}));
+  // The identity belongs to the control thread once the transport runs, because a peer's message may change it.
+  const std::string first_user_file = FirstUserFile(n.setup.config, n.identity.life);
   CHRONIK_RETURN_IF_ERROR(n.OnControlThread([&n] { return n.StartTransport(); }));
   n.Announce();
   n.FollowDiscovery();
@@ -428,7 +430,6 @@ Status Node::Start() {
   n.PublishStatus();
   CHRONIK_RETURN_IF_ERROR(n.StartAdmin());
   n.notifier.Send(n.transport ? "STATUS=Waiting for the cluster" : "STATUS=Opening the partitions");
-  const std::string first_user_file = FirstUserFile(n.setup.config, n.identity.life);
   const auto serves = n.StartBroker();
   if (!serves.ok()) return serves.error();
   if (!*serves) return {};

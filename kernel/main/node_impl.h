@@ -125,7 +125,7 @@ struct Node::Impl {
   std::unique_ptr<admin::Endpoint> admin;
   std::string admin_address;
   uint16_t port = 0;  // of broker.listen
-  Identity identity;  // once the broker runs: the control thread's
+  Identity identity;  // once the transport runs: the control thread's
 
   void Fail(int code, const std::string& why) {
     int expected = 0;
