@@ -11,7 +11,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from chronik_process import BUILD, CHRONIKD, wait_until
+from chronik_process import BUILD, CHRONIKD, UNDER_TSAN, wait_until
 from cli.ctl_test import ENVIRONMENT, CtlTest
 from peer_programs import SOURCE
 
@@ -85,7 +85,8 @@ class DevBroker(CtlTest):
         broker = subprocess.run([*small, CHRONIKD, "--dev", "--listen", "127.0.0.1:0"], env=ENVIRONMENT | {"PATH": os.defpath},
                                 capture_output=True, text=True, timeout=120, check=False)
         self.assertEqual((broker.returncode, broker.stdout), (74, ""))
-        self.assertIn("262144 bytes are free; TMPDIR", broker.stderr)
+        free = 0 if UNDER_TSAN else 262144  # ThreadSanitizer's runtime maps a larger file in TMPDIR
+        self.assertIn(f"only {free} bytes are free; TMPDIR", broker.stderr)
 
     def test_the_fixture_of_the_manual_reports_a_failed_start(self):
         page, names = (SOURCE / "docs/application-tests.md").read_text(), {"subprocess": subprocess}
