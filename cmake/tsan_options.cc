@@ -17,9 +17,9 @@ extern "C" const char* __tsan_default_suppressions() {
       // localtime, called by glog: the C library's lock around the time zone is its own, which ThreadSanitizer cannot
       // see.
       "race:^tzset_internal$\n"
-      // CredentialCache rethrows one Error in several threads. An Error never changes, and the count of references that
-      // delays its destruction is inside libstdc++, which is not instrumented.
-      "race:^chronik::sdk::v1::Error::\n"
+      // An exception that several threads rethrow, as CredentialCache's: the count of references that delays its
+      // destruction is inside libstdc++, which is not instrumented.
+      "race:^std::__exception_ptr::exception_ptr::_M_release\n"
       // librdkafka is not instrumented, so its atomic counts of references are invisible.
       "called_from_lib:librdkafka.so.1\n";
 }
