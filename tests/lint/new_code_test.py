@@ -76,14 +76,22 @@ class NewCode(unittest.TestCase):
                 self.assertRegex(output, f"{name}:.*{remark}")
 
     def test_a_remark_in_a_batch_fails(self):
-        for program in ("new_code.py", "clang_tidy.py"):
+        for program, unlinted in (("new_code.py", []), ("clang_tidy.py", ["kernel/a.cc", "kernel/b.cc"])):
             for text, remark in PLANTED_IN_A_BATCH:
                 with self.subTest(program=program, remark=remark):
                     # Each caller differs, or the cache would take it out of the batch.
                     code, output = self.lint({"kernel/a.cc": f"{CALLER}// {program} {text!r}\n", "kernel/b.cc": text},
-                                             program=[program])
+                                             unlinted=unlinted, program=[program])
                     self.assertEqual(code, 1, output)
                     self.assertRegex(output, f"kernel/b.cc:.*{remark}")
+
+    def test_each_file_is_read_by_one_of_the_two_programs(self):
+        files = {"kernel/old.cc": "int OldName = 0;\n", "kernel/old.h": "#pragma once\nclass old_name {};\n",
+                 "kernel/new.cc": "int NewName = 0;\n", "kernel/user.cc": '#include "kernel/old.h"\n'}
+        for program, expected in (("clang_tidy.py", {"old.cc", "old.h"}), ("new_code.py", {"new.cc"})):
+            with self.subTest(program):
+                _, output = self.lint(files, unlinted=["kernel/old.cc", "kernel/old.h"], program=[program])
+                self.assertEqual(set(re.findall(r"kernel/(\S+):\d+:\d+: error", output)), expected, output)
 
     def test_names_that_collide_in_a_batch_are_no_remark_and_hide_none(self):
         local = "static int Local() { return 1; }\n"

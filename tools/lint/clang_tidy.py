@@ -5,7 +5,7 @@
 A source that draws a remark in a batch is read again alone, and only that result counts: two sources may define the same
 file-local name. Sources that have passed are remembered in ~/.cache/chronik-lint, for every clone.
 
-As a program it reads all sources of a build; new_code.py uses it for the new ones.
+As a program it reads those files of a build that the first release had; new_code.py uses it for all others.
 """
 
 import argparse
@@ -25,6 +25,7 @@ import tempfile
 from collections.abc import Iterable, Iterator
 
 import tree
+import unlinted
 
 PROGRAM = "clang-tidy-19"
 COMPILER = "clang++-19"
@@ -214,8 +215,9 @@ def main() -> None:
     root, build = arguments.root.resolve(), arguments.build.resolve()
     sources = {path for path in read_flags(root, build) if path.suffix == ".cc"}
     cxx_headers = [path for path in tree.files(".h", root=root) if path.parts[0] != "interfaces"]
-    included = ClangTidy(root, build, cxx_headers).reported_with(sources)
-    tree.finish("clang-tidy", ClangTidy(root, build, sources | included).problems())
+    files = sources | ClangTidy(root, build, cxx_headers).reported_with(sources)
+    new = files.difference(unlinted.read(root))
+    tree.finish("clang-tidy", ClangTidy(root, build, files).problems(passed_before=new))
 
 
 if __name__ == "__main__":

@@ -19,11 +19,11 @@ from collections.abc import Iterable, Iterator
 
 import alone
 import tree
+import unlinted
 from clang_tidy import PROGRAM, ClangTidy, is_test
 
 RELEASE = "e8fb092"
 BASELINE = "3e3f0fac"
-UNLINTED = pathlib.Path("tools/lint/unlinted.txt")
 SHELL_SHEBANG = re.compile(rb"#!.*\b(ba)?sh\b")
 
 Command = list[str]
@@ -37,11 +37,6 @@ def without_comments(text: str) -> list[str]:
     return [line for line in text.splitlines() if not line.startswith("#")]
 
 
-def unlinted(text: str) -> dict[pathlib.Path, pathlib.Path]:
-    """Maps each exempt file to its path in the release."""
-    return {pathlib.Path(row[0]): pathlib.Path(row[-1]) for row in map(str.split, without_comments(text))}
-
-
 def files_of(root: pathlib.Path, commit: str) -> set[pathlib.Path]:
     return set(map(pathlib.Path, git(root, "ls-tree", "-r", "--name-only", commit).splitlines()))
 
@@ -50,20 +45,20 @@ def check_exemptions(root: pathlib.Path, exempt: Iterable[pathlib.Path]) -> Iter
     """Rejects an exemption for a file that the release did not have. A shallow clone cannot tell, and rejects none."""
     with contextlib.suppress(subprocess.CalledProcessError):
         for path in sorted(set(exempt) - files_of(root, RELEASE)):
-            yield f"{UNLINTED}:1: {path} is not a file of {RELEASE}, so it must be linted"
+            yield f"{unlinted.PATH}:1: {path} is not a file of {RELEASE}, so it must be linted"
 
 
 def passed_in(root: pathlib.Path, commit: str) -> set[pathlib.Path]:
     """The files that were linted in `commit` and have not changed. Empty if the rules differ, or the clone lacks the commit."""
     try:
         rules, script, exempt = (git(root, "show", f"{commit}:{path}")
-                                 for path in (".clang-tidy", "tools/lint/clang_tidy.py", UNLINTED))
+                                 for path in (".clang-tidy", "tools/lint/clang_tidy.py", unlinted.PATH))
     except subprocess.CalledProcessError:
         return set()
     if without_comments(rules) != without_comments((root / ".clang-tidy").read_text()) or f'"{PROGRAM}"' not in script:
         return set()
     changed = map(pathlib.Path, git(root, "diff", "--name-only", "--no-renames", commit, "--").splitlines())
-    return files_of(root, commit).difference(changed, unlinted(exempt))
+    return files_of(root, commit).difference(changed, unlinted.parse(exempt))
 
 
 def is_shell_script(path: pathlib.Path) -> bool:
@@ -106,7 +101,7 @@ def main() -> None:
     arguments = parser.parse_args()
     root = arguments.root.resolve()
     build = arguments.build.resolve()
-    exempt = unlinted((root / UNLINTED).read_text())
+    exempt = unlinted.read(root)
     new = [path for path in tree.files("", root=root) if path not in exempt]
     if arguments.alone:
         tree.finish("files alone", alone.problems(ClangTidy(root, build, new)))
