@@ -11,6 +11,10 @@ chronik_add_plugin(validator_schema apicurio_ids.cc argument.cc avro_schema.cc a
   references.cc registry.cc registry_cache.cc registry_client.cc registry_connection.cc schema_store.cc schema_table.cc
   schemas_file.cc walk.cc)
 target_compile_options(validator_schema PRIVATE -Wall -Wextra)
+# g++ 12 wrongly reports an overlapping memcpy where a literal is added to a temporary std::string.
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
+  target_compile_options(validator_schema PRIVATE -Wno-restrict)
+endif()
 target_link_libraries(validator_schema PRIVATE ${schema_libraries})
 install(TARGETS validator_schema LIBRARY DESTINATION lib/chronik/plugins)
 install(FILES README.md DESTINATION share/doc/chronik-validator-schema)
