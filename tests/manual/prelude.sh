@@ -86,7 +86,7 @@ print(sum(row["end_offset"] for row in json.load(sys.stdin)["partitions"]))' 2> 
 # the brokers must not inherit, so a process of its own holds that open.
 start_writing() {
   mkfifo "$BASE/input" "$BASE/output"
-  python3 "$MANUAL_TEST/keep_writing.py" "$@" < "$BASE/input" > "$BASE/output" &
+  CHRONIK_BUILD=$BUILD python3 "$MANUAL_TEST/keep_writing.py" "$@" < "$BASE/input" > "$BASE/output" &
   writer=$!
   tail -f /dev/null > "$BASE/input" &
   holder=$!
