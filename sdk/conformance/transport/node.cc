@@ -12,6 +12,10 @@
 #include "sdk/conformance/common/plugin_file.h"
 #include "sdk/conformance/transport/options.h"
 
+#ifdef __SANITIZE_THREAD__
+#include <sanitizer/common_interface_defs.h>
+#endif
+
 namespace chronik_conformance {
 
 const chr_plugin& ThePlugin() {
@@ -282,6 +286,12 @@ std::string Payload(uint64_t number, size_t size) {
 }
 
 size_t OpenFiles() {
+#ifdef __SANITIZE_THREAD__
+  // The sanitizer opens two pipes to its symbolizer when it first matches a suppression. Starting the symbolizer here
+  // puts them into every count.
+  char name[64];
+  __sanitizer_symbolize_pc(__builtin_return_address(0), "%f", name, sizeof(name));
+#endif
   const auto files = std::filesystem::directory_iterator("/proc/self/fd");
   return static_cast<size_t>(std::distance(begin(files), end(files)));
 }
