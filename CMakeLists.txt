@@ -1,5 +1,5 @@
 # chronik: options, warnings, and the folders in layer order; nothing else. Helpers are in cmake/Chronik.cmake.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.25...4.4)
 include(cmake/Compiler.cmake)
 project(chronik VERSION 0.5.0 LANGUAGES C CXX)
 

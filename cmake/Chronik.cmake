@@ -1,8 +1,10 @@
 # Helpers for the folders' CMakeLists: chronik_library, chronik_executable, chronik_plugin, chronik_test, chronik_fuzzer.
 # Every target gets the same language level, warnings, include root and output folders.
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
+# Every C source is a plugin or a check of the ABI, which promises C11.
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
@@ -100,6 +102,8 @@ endif()
 # The distribution's own Python comes first: its Kafka clients are installed for it, and PATH may lead to any other.
 find_program(CHRONIK_PYTHON python3 HINTS /usr/bin NO_CMAKE_PATH NO_CMAKE_ENVIRONMENT_PATH REQUIRED)
 
+# The package file of Debian 12's jsoncpp asks for the policies of CMake 3.0, which CMake 4 lacks.
+set(CMAKE_POLICY_VERSION_MINIMUM 3.10)
 set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
 # Boost 1.81, header-only: Debian also ships 1.74, so the version is pinned.

@@ -2,6 +2,7 @@
 # sources in share/chronik-sdk/kafka, whose README.md describes it.
 
 function(_chronik_link_kafka_client name)
+  set(CMAKE_POLICY_VERSION_MINIMUM 3.10)  # Debian 12's jsoncpp asks for the policies of CMake 3.0, which CMake 4 lacks
   find_package(CURL REQUIRED)
   find_package(jsoncpp REQUIRED)
   find_package(OpenSSL 3 REQUIRED)

@@ -33,7 +33,8 @@ def configure(commit, folder):
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
     subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
-    subprocess.run(["cmake", "--preset", "release"], cwd=folder, stdout=subprocess.DEVNULL, check=True)
+    subprocess.run(["cmake", "--preset", "release", "-DCMAKE_POLICY_VERSION_MINIMUM=3.10"], cwd=folder,
+                   stdout=subprocess.DEVNULL, check=True)
     return folder / "build/release"
 
 

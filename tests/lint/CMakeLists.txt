@@ -50,7 +50,7 @@ function(chronik_header_check name language)
   endif()
 endfunction()
 
-# The ABI: as C11 and as C++20; gcc also refuses padding that a compiler would have to insert, which would hide in the layout.
+# The ABI: as C and as C++; gcc also refuses padding that a compiler would have to insert, which would hide in the layout.
 file(GLOB_RECURSE abi CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/interfaces/chronik/*.h)
 chronik_header_check(chronik_abi_headers_c c ${abi})
 chronik_header_check(chronik_abi_headers_cc cc ${abi})

@@ -18,6 +18,7 @@ readonly installed=$folder/chronik-${commit:0:12}
 
 # The release sets the flags of the build type Release itself, so this uses a type that it does not know. -O0 compiles fastest,
 # -w keeps a newer compiler's warnings from tripping the release's -Werror, and the prefix map keeps this machine's paths out.
+# The policy minimum lets CMake 4 read the package file of Debian 12's jsoncpp.
 # The unity batches are those of the release's own preset: in larger ones, file-local names collide.
 build() { # scratch folder
   local flags="-O0 -w -ffile-prefix-map=$1/source=." plugins
@@ -26,7 +27,7 @@ build() { # scratch folder
   mkdir "$1/source" &&
     git archive "$commit" | tar -x -C "$1/source" &&
     cmake -S "$1/source" -B "$1/build" -G Ninja -DCMAKE_BUILD_TYPE=Peer -DCMAKE_C_FLAGS_PEER="$flags" \
-      -DCMAKE_CXX_FLAGS_PEER="$flags" -DCHRONIK_TESTS=OFF -DCHRONIK_CCACHE=OFF "${unity[@]}" &&
+      -DCMAKE_CXX_FLAGS_PEER="$flags" -DCHRONIK_TESTS=OFF -DCHRONIK_CCACHE=OFF -DCMAKE_POLICY_VERSION_MINIMUM=3.10 "${unity[@]}" &&
     mapfile -t plugins < <(cd "$1/source" && grep -L '^project(' plugins/*/CMakeLists.txt | xargs dirname) &&
     cmake --build "$1/build" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" \
       --target chronikd tools/all "${plugins[@]/%//all}" &&

@@ -24,7 +24,7 @@ install_libraries() { # scratch folder
 check() { # name, sources and libraries
   local program=$scratch/$1
   shift
-  "${CXX:-g++}" -std=c++20 -Wall -Wextra -Wpedantic -Wshadow -Wcast-qual -Wformat=2 -Wimplicit-fallthrough -Wundef \
+  "${CXX:-g++}" -std=c++23 -Wall -Wextra -Wpedantic -Wshadow -Wcast-qual -Wformat=2 -Wimplicit-fallthrough -Wundef \
     -Wnon-virtual-dtor -Woverloaded-virtual -Werror -fvisibility=hidden -DGLOG_USE_GLOG_EXPORT -DGLOG_USE_GFLAGS \
     -iquote . -Iinterfaces -Isdk/include -isystem "$installed/include" -L"$installed/lib" -Wl,-rpath,"$installed/lib" \
     -o "$program" "$@" -lgtest_main -lgmock -lgtest -pthread
