@@ -49,8 +49,8 @@ Result<metadata::ChangeUser> ParseUserChange(const std::string& body, bool takes
   const std::string password = root["password"].asString();
   if (password.empty()) return InvalidUser("the password must not be empty");
   // SASL PLAIN separates its fields with NUL.
-  if (password.find('\0') != std::string::npos) return InvalidUser("the password must not contain a NUL byte");
-  if (change.name.find('\0') != std::string::npos) return InvalidUser("the user name must not contain a NUL byte");
+  if (password.contains('\0')) return InvalidUser("the password must not contain a NUL byte");
+  if (change.name.contains('\0')) return InvalidUser("the user name must not contain a NUL byte");
   for (auto& [mechanism, credential] : change.credentials) {
     const auto salted = SaltedCredential(mechanism, password);
     if (!salted.ok()) return salted.error();

@@ -134,7 +134,7 @@ LoggerLevel LoggerLevels::OfFile(std::string_view file) const {
   // The level of `kafka` is set directly for the whole log, yet any narrower part comes before it.
   std::tuple<bool, int, ptrdiff_t, LoggerLevel> best(true, INT32_MAX, 0, root_);
   for (const auto& [logger, path] : kLoggerParts) {
-    if (file.find(path) == std::string_view::npos) continue;
+    if (!file.contains(path)) continue;
     if (const std::optional<Inherited> found = FindBelowRoot(logger))
       best = std::min(best, {path.empty(), found->steps, -std::ssize(path), found->level});
   }

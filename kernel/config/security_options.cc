@@ -232,11 +232,11 @@ std::vector<std::string> SecurityProblems(const Config& config) {
   CheckGroupsClaim(found);
   if (!found.Text("security.oauth.groups_claim").empty()) CheckNoSuperGroups(found);
   for (const std::string& user : found.Get<StringList>("security.super_users")) {
-    if (user.find(':') == std::string::npos) {
+    if (!user.contains(':')) {
       found.Add("security.super_users",
                 "'" + user + "' lacks its type: write User:" + user +
-                    (user.find('=') != std::string::npos ? ", or put a subject with commas in double quotes" : ""));
-    } else if (user.find(";User:") != std::string::npos || user == "User:*") {
+                    (user.contains('=') ? ", or put a subject with commas in double quotes" : ""));
+    } else if (user.contains(";User:") || user == "User:*") {
       found.Add("security.super_users", "'" + user + "' is not one principal; list each by itself");
     }
   }

@@ -12,8 +12,7 @@ namespace chronik::main {
 
 std::optional<std::string> LookUpHost(const std::string& host) {
   addrinfo* first = nullptr;
-  if (host.find('\0') != std::string::npos || ::getaddrinfo(host.c_str(), nullptr, nullptr, &first) != 0 ||
-      first == nullptr)
+  if (host.contains('\0') || ::getaddrinfo(host.c_str(), nullptr, nullptr, &first) != 0 || first == nullptr)
     return std::nullopt;
   const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owner(first, &::freeaddrinfo);
   const addrinfo* chosen = first;

@@ -16,7 +16,7 @@ inline std::vector<Endpoint> AdvertisedBy(const Broker& broker) {
 
 // "host:port", with IPv6 in brackets.
 inline std::string AddressOf(const Endpoint& endpoint) {
-  const bool is_ipv6 = endpoint.host.find(':') != std::string::npos;
+  const bool is_ipv6 = endpoint.host.contains(':');
   return (is_ipv6 ? "[" + endpoint.host + "]" : endpoint.host) + ":" + std::to_string(endpoint.port);
 }
 

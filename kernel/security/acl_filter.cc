@@ -46,7 +46,7 @@ bool Matches(const AclFilter& filter, const metadata::Acl& acl) {
 
 Status CheckPrincipal(std::string_view principal) {
   CHRONIK_RETURN_IF_ERROR(CheckLength(principal, "a principal"));
-  if (principal.find(':') != std::string_view::npos) return {};
+  if (principal.contains(':')) return {};
   return InvalidAcl("the principal '" + std::string(principal) +
                     "' lacks its type: write User:" + std::string(principal));
 }
@@ -62,7 +62,7 @@ Status CheckAcl(const metadata::Acl& acl) {
   CHRONIK_RETURN_IF_ERROR(CheckLength(grant.host, "a host", metadata::kMaxNameBytes));
   if (resource.type == metadata::ResourceType::kCluster && resource.name != metadata::kClusterResource)
     return InvalidAcl("the cluster's name in an ACL is kafka-cluster, not '" + resource.name + "'");
-  if (grant.host.find('/') != std::string::npos && !IsHostPattern(grant.host))
+  if (grant.host.contains('/') && !IsHostPattern(grant.host))
     return InvalidAcl("the host '" + grant.host + "' is not a network such as 10.0.0.0/8");
   return {};
 }
@@ -98,13 +98,13 @@ std::string WarningOf(const metadata::Acl& acl, bool clients_have_groups) {
     return principal + "matches no user: their principals begin with 'User:', and those of groups with 'Group:'";
   if (acl.principal.starts_with("User: ") || acl.principal.starts_with("Group: ") || acl.principal.ends_with(' '))
     return principal + "matches only a name with that space";
-  if (acl.principal != metadata::kEveryUser && acl.principal.find('*') != std::string::npos)
+  if (acl.principal != metadata::kEveryUser && acl.principal.contains('*'))
     return principal + "matches only that very name: only User:* is a wildcard";
   if (!IsHostPattern(acl.grant.host))
     return "the host '" + acl.grant.host +
            "' matches no client: write *, an IP address or a network such as 10.0.0.0/8";
   if (!prefixed && name == metadata::kWildcard) return "";
-  if (name.find('*') != std::string::npos)
+  if (name.contains('*'))
     return "'" + name + "' matches only a name with an asterisk: use a prefix without it, or the literal name * alone";
   const bool dots = prefixed && (name == "." || name == "..");
   if (acl.resource.type == metadata::ResourceType::kTopic && !dots && !metadata::ValidateTopicName(name).ok())

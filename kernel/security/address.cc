@@ -22,7 +22,7 @@ struct IpNetwork {
 };
 
 std::optional<IpBytes> ParseIp(std::string_view text) {
-  if (text.find('\0') != std::string_view::npos) return std::nullopt;
+  if (text.contains('\0')) return std::nullopt;
   const std::string terminated(text.substr(0, text.find('%')));  // without the zone of a link-local address
   IpBytes bytes{};
   std::ranges::copy(kIpv4Prefix, bytes.begin());
@@ -36,7 +36,7 @@ std::optional<IpNetwork> ParseNetwork(std::string_view text) {
   const std::optional<IpBytes> address = ParseIp(text.substr(0, slash));
   if (!address) return std::nullopt;
   if (slash == std::string_view::npos) return IpNetwork{*address, kAddressBits};
-  const unsigned most = text.find(':') == std::string_view::npos ? 32 : kAddressBits;
+  const unsigned most = text.contains(':') ? kAddressBits : 32;
   unsigned bits = 0;
   const char* const end = text.data() + text.size();
   const auto parsed = std::from_chars(text.data() + slash + 1, end, bits);

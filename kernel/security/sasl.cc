@@ -62,8 +62,7 @@ Result<std::string> TakeGs2Header(std::string_view& message) {
 Result<Credentials> ParsePlain(std::string_view message) {
   const auto acts_as = TakeField(message, '\0');
   const auto user = TakeField(message, '\0');
-  if (!acts_as || !user || message.find('\0') != std::string_view::npos)
-    return Refusal("the message does not have three fields");
+  if (!acts_as || !user || message.contains('\0')) return Refusal("the message does not have three fields");
   if (user->empty() || message.empty()) return Refusal("the user name or the password is empty");
   if (!acts_as->empty() && *acts_as != *user) return Refusal("the authorization id differs from the user name");
   return Credentials{Mechanism::kPlain, std::string(*user), std::string(message), ""};

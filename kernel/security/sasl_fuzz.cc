@@ -17,7 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     CHRONIK_CHECK(!session.identified());
     CHRONIK_CHECK(credentials != nullptr ? !credentials->secret.empty() : session.state() == Session::State::kFailed);
     const std::string line = FormatAuditEvent({{}, session.claimed_user(), "", "", "", session.failure()}, {}, 0);
-    CHRONIK_CHECK(line.find('\n') == std::string::npos);
+    CHRONIK_CHECK(!line.contains('\n'));
   }
   return 0;
 }

@@ -23,7 +23,7 @@ void TrySettings(const std::string& text) try {
   }
   settings.SetRegion(text, "");
   settings.CheckComplete("file");
-  CHRONIK_CHECK(settings.token.find('\1') == std::string::npos);
+  CHRONIK_CHECK(!settings.token.contains('\1'));
   CHRONIK_CHECK(!settings.aws || settings.aws->sts_region.find_first_of("./@:") == std::string::npos);
 } catch (const Failure& failure) {
   CHRONIK_CHECK(failure.code == kUsage);

@@ -17,7 +17,7 @@ namespace {
 void TakeTopicConfigs(Line& line) {
   std::erase_if(line.globals.configs, [&line](const std::string& value) {
     std::error_code ignored;
-    const bool of_topic = value.find('=') != std::string::npos && !std::filesystem::exists(value, ignored);
+    const bool of_topic = value.contains('=') && !std::filesystem::exists(value, ignored);
     if (of_topic) line.new_topic.configs.push_back(value);
     return of_topic;
   });

@@ -23,7 +23,7 @@ char Unescaped(char letter) {
 
 char FieldLetter(char given, std::string_view letters) {
   const char letter = given == 'v' ? 's' : given;
-  if (letters.find(letter) != std::string_view::npos) return letter;
+  if (letters.contains(letter)) return letter;
   std::string known;
   for (const char each : letters) known.append(" %").push_back(each);
   RefuseFormat(std::string("has %") + given + ", which is not one of" + known);
@@ -61,7 +61,7 @@ void RecordFormat::PrepareForLines() {
     if (field.following.empty() && &field != &fields_.back()) RefuseFormat("has no text that ends " + name);
     texts += field.following;
   }
-  if (texts.find('\n') != std::string::npos) RefuseFormat("must describe one line");
+  if (texts.contains('\n')) RefuseFormat("must describe one line");
 }
 
 std::string RecordFormat::Fill(const Fields& fields) const {

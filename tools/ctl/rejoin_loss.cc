@@ -22,7 +22,7 @@ Result<protocol::MetadataResponse> AskOtherNodes(Globals globals, const metadata
     if (broker.id == self) continue;
     if (broker.listeners.empty()) broker.listeners = {{"", broker.host, broker.port}};
     for (const metadata::Endpoint& listener : broker.listeners) {
-      const bool is_ipv6 = listener.host.find(':') != std::string::npos;
+      const bool is_ipv6 = listener.host.contains(':');
       globals.bootstrap = (is_ipv6 ? "[" + listener.host + "]" : listener.host) + ":" + std::to_string(listener.port);
       try {
         auto response = Ask<protocol::MetadataResponse>(globals, request);

@@ -30,7 +30,7 @@ std::string ReadPassword() {
     std::cerr << "chronikctl: warning: " << subject << "has " << lines.size()
               << " lines of text, and is taken as it is\n";
   }
-  if (password.find('\0') != std::string::npos) throw Failure(kUsage, subject + "contains a NUL byte");
+  if (password.contains('\0')) throw Failure(kUsage, subject + "contains a NUL byte");
   return password;
 }
 

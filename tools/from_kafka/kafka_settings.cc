@@ -53,7 +53,7 @@ void KafkaSettings::ReadProperties(const Inputs& inputs, std::vector<Finding>& f
   constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   const std::string path = Printable(inputs.properties_path);
   std::string text = inputs.properties;
-  if (text.find('\0') != std::string::npos) {
+  if (text.contains('\0')) {
     findings.push_back({Outcome::kRefused, path, "is UTF-16 or no text; save it as UTF-8"});
     return;
   }

@@ -92,7 +92,7 @@ void TranslateJaas(Draft& draft) {
   const bool sasl = std::ranges::any_of(draft.listeners, &config::Listener::sasl);
   const std::string advice = ", which chronik does not read; remove it, and add users with `chronikctl user create`";
   if (const Setting* options = draft.settings.Take("opts")) {
-    if (sasl && options->value.find("java.security.auth.login.config") != std::string::npos) {
+    if (sasl && options->value.contains("java.security.auth.login.config")) {
       draft.Refuse(options, "names a JAAS file" + advice);
     } else {
       draft.Note(Outcome::kNeedless, options);
@@ -101,7 +101,7 @@ void TranslateJaas(Draft& draft) {
   for (const Setting* setting : draft.settings.Remaining()) {
     if (!sasl || !setting->name.ends_with("sasl.jaas.config")) continue;
     draft.settings.Take(setting->name);
-    if (setting->value.find("scram.ScramLoginModule") != std::string::npos) {
+    if (setting->value.contains("scram.ScramLoginModule")) {
       draft.Note(Outcome::kNeedless, setting);
     } else {
       draft.Refuse(setting, "has users or options of JAAS" + advice);

@@ -23,7 +23,7 @@ constexpr const char* kAbandoned = "a forced recovery, a failover or a take-over
 constexpr int kNewestAttempts = 5;
 
 Error Naming(const std::string& key, const Error& error) {
-  return {error.code, (error.message.find(key) == std::string::npos ? key + ": " : "") + error.message};
+  return {error.code, (error.message.contains(key) ? "" : key + ": ") + error.message};
 }
 
 std::future<Result<Bytes>> StartGet(sink::Sink& sink, const std::string& key, uint64_t position, uint64_t bytes) {

@@ -32,7 +32,7 @@ struct LinkCommand : LinkSelection {
 };
 
 Json::Value PostLink(const Globals& globals, const std::string& action, const LinkCommand& command) {
-  if (command.texts.contains("source") && command.texts.at("source").find('@') != std::string::npos)
+  if (command.texts.contains("source") && command.texts.at("source").contains('@'))
     throw Failure(kUsage, "--source takes no user or password; put them into --source-config");
   Json::Value body;
   body["name"] = command.name;

@@ -23,7 +23,7 @@ std::string FreeName(const metadata::MetadataImage& image, const std::string& na
 bool CanSeed(const metadata::Topic& local, const Catalog::Topic& source) {
   const auto policy = source.configs.find("cleanup.policy");
   return !metadata::SettingsOf(local.configs).compact &&
-         (policy == source.configs.end() || policy->second.value.find("compact") == std::string::npos);
+         (policy == source.configs.end() || !policy->second.value.contains("compact"));
 }
 
 void AddCuts(const metadata::Topic& old, const Catalog::Topic& source, model::NewTopic& copy, Plan& plan) {

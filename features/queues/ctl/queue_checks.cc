@@ -34,7 +34,7 @@ int64_t LongestWaitMs(ConfigValues configs) {
 }
 
 bool HasPolicy(const ConfigValues& topic_configs, const char* policy) {
-  return ValueIn(topic_configs, "cleanup.policy").find(policy) != std::string::npos;
+  return ValueIn(topic_configs, "cleanup.policy").contains(policy);
 }
 
 void WarnOfRetention(const Globals& globals, const std::string& topic, int64_t wait_ms) {

@@ -19,7 +19,7 @@ class Html {
   Html(std::integral auto number) : markup_(std::to_string(number)) {}
   Html(const std::string& text) {
     for (const char c : Printable(text)) {
-      const bool special = std::string_view("&<>\"'").find(c) != std::string_view::npos;
+      const bool special = std::string_view("&<>\"'").contains(c);
       markup_ += special ? "&#" + std::to_string(c) + ";" : std::string(1, c);
     }
   }

@@ -59,7 +59,7 @@ int ReplaceSubscription(const Globals& globals, const std::string& name, const m
 
 int SetSubscription(const Globals& globals, const SubscriptionOptions& options) {
   if (options.metrics.empty()) throw Failure(kUsage, "--metrics is empty; '*' stands for all");
-  if (options.metrics != "*" && options.metrics.find('*') != std::string::npos)
+  if (options.metrics != "*" && options.metrics.contains('*'))
     throw Failure(kUsage, "--metrics '" + Text(options.metrics) + "': a prefix takes no '*'");
   return ReplaceSubscription(
       globals, options.name,

@@ -22,7 +22,7 @@ Callback<Result<T>> SinkClient::Track(const std::string& key, Callback<Result<T>
     monitor_.request_latency.Observe(std::chrono::duration<double, std::milli>(took).count());
     if (result.ok()) return done(std::move(result));
     monitor_.request_errors.Increment();
-    const bool named = result.error().message.find(key) != std::string::npos;
+    const bool named = result.error().message.contains(key);
     done(Error{result.error().code, (named ? "" : key + ": ") + result.error().message});
   };
   return AnswerOn<Result<T>>(executor_, Guard(std::move(finish)));

@@ -60,7 +60,7 @@ void PeerDirectory::OnPeer(NodeId peer, bool up, const std::string& why) {
   if (up && !was_up) CHRONIK_LOG(kInfo) << "node " << peer << " is connected";
   if (!up && was_up && context_.serving() && context_.state().image->FindBroker(peer) != nullptr) {
     CHRONIK_LOG(kWarn) << "node " << peer << " is no longer connected: " << why;
-  } else if (!up && !context_.serving() && why.find("refused by the peer") != std::string::npos) {
+  } else if (!up && !context_.serving() && why.contains("refused by the peer")) {
     CHRONIK_LOG(kWarn) << "node " << peer << " cannot be reached: " << why << "; its log says why";
   } else if (!up) {
     CHRONIK_LOG(kInfo) << "node " << peer << (was_up ? " is no longer connected: " : " cannot be reached: ") << why;

@@ -42,7 +42,7 @@ std::string TomlString(const std::string& text) {
 
 Entry Entry::Read(const std::string& file) try {
   std::string text = AsUtf8(file, sdk::ReadCredentialFile("file", file, 64 << 20));
-  if (text.find('\n') == std::string::npos) std::ranges::replace(text, '\r', '\n');
+  if (!text.contains('\n')) std::ranges::replace(text, '\r', '\n');
   if (config::Trim(text).empty()) throw Failure(kUsage, file + " is empty");  // as a failed export leaves it
   auto root = config::ParseToml(text);
   if (!root.ok()) throw Failure(kUsage, file + ":" + root.error().message);
@@ -172,7 +172,7 @@ void Entry::Blame(const std::string& key, const std::function<void()>& check) co
     const std::string message = failure.what();
     std::string blamed = key;
     for (const std::string& each : key.empty() ? Keys() : std::vector<std::string>()) {
-      if (each.size() > blamed.size() && message.find(each) != std::string::npos) blamed = each;
+      if (each.size() > blamed.size() && message.contains(each)) blamed = each;
     }
     throw Failure(failure.code, Place(blamed) + ": " + message);
   }

@@ -102,7 +102,7 @@ Copy Surveyor::Preview(int32_t node, const std::string& path) {
     return copy;
   }
   copy.state = TextAfter(copy.detail, "say accept_loss").empty() ? Copy::State::kRefused : Copy::State::kUsable;
-  if (copy.detail.find("this node is not among them") != std::string::npos) copy.state = Copy::State::kEmpty;
+  if (copy.detail.contains("this node is not among them")) copy.state = Copy::State::kEmpty;
   copy.archive_unread = copy.detail.starts_with("its archive may have more");
   if (const std::string end = TextAfter(copy.detail, "offsets below "); !end.empty()) copy.end_offset = std::stoll(end);
   copy.from_archive = !TextAfter(copy.detail, "alone from its archive").empty();

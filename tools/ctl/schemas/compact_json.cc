@@ -12,7 +12,7 @@ std::string CompactJson(std::string_view payload, const schemas::Walk& walk) {
   bool in_string = false;
   bool escaped = false;
   for (const char c : payload) {
-    if (in_string || std::string_view(" \t\r\n").find(c) == std::string_view::npos) compact += c;
+    if (in_string || !std::string_view(" \t\r\n").contains(c)) compact += c;
     if (c == '"' && !escaped) in_string = !in_string;
     escaped = c == '\\' && !escaped;
   }

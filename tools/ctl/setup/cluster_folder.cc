@@ -17,7 +17,7 @@ constexpr const char* kNodeKeyName = "node.key";
 
 // A machine may not have its advertised address: behind a NAT, or where /etc/hosts gives its name a loopback address.
 std::string QuotedBindAddress(config::HostPort address) {
-  if (!address.IsLoopback()) address.host = address.host.find(':') != std::string::npos ? "::" : "0.0.0.0";
+  if (!address.IsLoopback()) address.host = address.host.contains(':') ? "::" : "0.0.0.0";
   return config::QuoteToml(address.ToString());
 }
 

@@ -51,8 +51,7 @@ bool IsIpv4(const std::string& text) {
 std::string CheckedHost(const std::string& host) {
   const bool is_bare_ipv6 = std::ranges::count(host, ':') > 1 && !host.starts_with('[');
   const auto address = config::ParseHostPort((is_bare_ipv6 ? "[" + host + "]" : host) + ":1");
-  if (!address.ok() || address->IsWildcard() || (LooksLikeIpv4(host) && !IsIpv4(host)) ||
-      host.find('/') != std::string::npos)
+  if (!address.ok() || address->IsWildcard() || (LooksLikeIpv4(host) && !IsIpv4(host)) || host.contains('/'))
     throw Failure(kUsage, "'" + host + "' is not the name or the IP address of a host; a port goes into --port");
   return config::ToLower(address->host);
 }

@@ -100,9 +100,7 @@ std::string HereDocument(const std::string& command, const std::string& text) {
 }  // namespace
 
 std::string InstallCommand(const config::Peer& node, const std::string& script) {
-  const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 || std::string_view("/._-").find(c) != std::string_view::npos;
-  };
+  const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || std::string_view("/._-").contains(c); };
   std::string quoted = "'";
   for (const char c : script) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
   return "ssh root@" + node.address.host + " sh < " +
