@@ -4,17 +4,17 @@ find_program(CHRONIK_RUSTC rustc HINTS $ENV{HOME}/.cargo/bin)
 if(CHRONIK_RUSTC AND NOT CHRONIK_RUSTC_FITS)
   execute_process(COMMAND ${CHRONIK_RUSTC} --version OUTPUT_VARIABLE version ERROR_QUIET)
   string(REGEX MATCH "[0-9]+\\.[0-9]+" version "${version}")
-  if(version VERSION_GREATER_EQUAL 1.73)
-    set(CHRONIK_RUSTC_FITS ON CACHE INTERNAL "rustc is at least 1.73")
+  if(version VERSION_GREATER_EQUAL 1.100)
+    set(CHRONIK_RUSTC_FITS ON CACHE INTERNAL "rustc is at least 1.100")
   endif()
 endif()
 
 # Code of Rust is not instrumented, so the sanitizers would misread what it does.
 if(NOT CHRONIK_RUSTC_FITS OR CHRONIK_SANITIZE)
-  message(STATUS "store_rust: skipped, it needs rustc 1.73 or later and a build without sanitizers")
+  message(STATUS "store_rust: skipped, it needs rustc 1.100 or later and a build without sanitizers")
   if(CHRONIK_TESTS)
     add_test(NAME store_rust_conformance COMMAND ${CMAKE_COMMAND} -E echo
-      "skipped: store_rust needs rustc 1.73 or later and a build without sanitizers: a store in Rust is NOT tested")
+      "skipped: store_rust needs rustc 1.100 or later and a build without sanitizers: a store in Rust is NOT tested")
     set_tests_properties(store_rust_conformance PROPERTIES SKIP_REGULAR_EXPRESSION "^skipped" LABELS conformance)
   endif()
   return()
@@ -25,7 +25,7 @@ set(sources lib.rs commit.rs ffi.rs journal.rs log.rs store.rs)
 list(TRANSFORM sources PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 add_custom_command(OUTPUT ${library} DEPENDS ${sources} VERBATIM
   COMMAND ${CMAKE_COMMAND} -E make_directory ${CHRONIK_EXAMPLE_DIR}
-  COMMAND ${CHRONIK_RUSTC} --edition 2021 --crate-type cdylib --crate-name store_rust -C opt-level=2 -D warnings
+  COMMAND ${CHRONIK_RUSTC} --edition 2024 --crate-type cdylib --crate-name store_rust -C opt-level=2 -D warnings
     -o ${library} ${CMAKE_CURRENT_SOURCE_DIR}/lib.rs)
 add_custom_target(store_rust ALL DEPENDS ${library})
 if(CHRONIK_TESTS)

@@ -2,8 +2,7 @@
 //! The headers of chronik in Rust, as far as a log store needs them: abi.h, host.h, plugin.h, log_store.h. Names are those of
 //! the headers without `chr_`. The assertions at the end fail to compile where a layout differs from version 1.0.
 
-use std::ffi::c_void;
-use std::mem::size_of;
+use std::ffi::{CStr, c_void};
 use std::os::raw::c_char;
 
 pub type Status = i32;
@@ -23,10 +22,10 @@ pub const E_INTERNAL: Status = -16;
 pub const E_FATAL: Status = -17;
 
 pub const ABI_EPOCH: u32 = 1;
-pub const LOG_STORE_1: &[u8] = b"chronik.log_store/1\0";
-pub const HOST_LOG_1: &[u8] = b"chronik.host.log/1\0";
-pub const HOST_CONFIG_1: &[u8] = b"chronik.host.config/1\0";
-pub const HOST_TASK_1: &[u8] = b"chronik.host.task/1\0";
+pub const LOG_STORE_1: &CStr = c"chronik.log_store/1";
+pub const HOST_LOG_1: &CStr = c"chronik.host.log/1";
+pub const HOST_CONFIG_1: &CStr = c"chronik.host.config/1";
+pub const HOST_TASK_1: &CStr = c"chronik.host.task/1";
 
 #[repr(C)]
 #[derive(Clone, Copy)]

@@ -10,7 +10,6 @@ mod store;
 
 use ffi::*;
 use std::ffi::{c_void, CStr};
-use std::mem::size_of;
 use std::os::raw::c_char;
 use std::os::unix::ffi::OsStrExt;
 use std::panic::{catch_unwind, AssertUnwindSafe};
@@ -21,7 +20,7 @@ use store::{fail, Answer, Failure, HostView, Store};
 /// # Safety
 /// `data` points to `count` values that outlive the slice; it may be NULL if there are none.
 pub unsafe fn slice<'a, T>(data: *const T, count: usize) -> &'a [T] {
-    if count == 0 { &[] } else { std::slice::from_raw_parts(data, count) }
+    if count == 0 { &[] } else { unsafe { std::slice::from_raw_parts(data, count) } }
 }
 
 /// Runs the body of an entry: a failure becomes a status and a text, a panic E_INTERNAL.
@@ -40,10 +39,12 @@ fn guard(err: *mut Error, body: impl FnOnce() -> Answer<Status>) -> Status {
 
 /// Fills in a struct of the caller, which begins with its struct_size, and never a byte beyond that.
 unsafe fn copy_out<T>(theirs: *mut T, mine: &T) {
-    let size = *(theirs as *const u32) as usize;
+    let size = unsafe { *(theirs as *const u32) } as usize;
     let rest = size.min(size_of::<T>()) - size_of::<u32>();
-    let from = (mine as *const T as *const u8).add(size_of::<u32>());
-    std::ptr::copy_nonoverlapping(from, (theirs as *mut u8).add(size_of::<u32>()), rest);
+    unsafe {
+        let from = (mine as *const T as *const u8).add(size_of::<u32>());
+        std::ptr::copy_nonoverlapping(from, (theirs as *mut u8).add(size_of::<u32>()), rest);
+    }
 }
 
 /// The object behind `self`: one reference of an Arc, which destroy gives back.
@@ -60,14 +61,14 @@ fn shared(this: *mut c_void) -> Arc<Store> {
 
 // --- life ----------------------------------------------------------------------------------------------------------------
 
-unsafe fn service<T>(host: *const Host, id: &[u8]) -> Answer<&'static T> {
-    let table = ((*host).get_service)(host, id.as_ptr() as *const c_char) as *const T;
-    table.as_ref().map_or_else(|| fail(E_UNSUPPORTED, "the host lacks a service that this store needs"), Ok)
+unsafe fn service<T>(host: *const Host, id: &CStr) -> Answer<&'static T> {
+    let table = unsafe { ((*host).get_service)(host, id.as_ptr()) } as *const T;
+    unsafe { table.as_ref() }.map_or_else(|| fail(E_UNSUPPORTED, "the host lacks a service that this store needs"), Ok)
 }
 
-unsafe fn get_int(host: *const Host, config: &HostConfig, key: &[u8]) -> Answer<u64> {
+unsafe fn get_int(host: *const Host, config: &HostConfig, key: &CStr) -> Answer<u64> {
     let mut value = 0;
-    match (config.get_int)(host, key.as_ptr() as *const c_char, &mut value) {
+    match (config.get_int)(host, key.as_ptr(), &mut value) {
         OK => Ok(value as u64),
         status => fail(status, "the host keeps an option back"),
     }
@@ -75,15 +76,15 @@ unsafe fn get_int(host: *const Host, config: &HostConfig, key: &[u8]) -> Answer<
 
 extern "C" fn create(host: *const Host, id: *const c_char, this: *mut *mut c_void, err: *mut Error) -> Status {
     guard(err, || unsafe {
-        if CStr::from_ptr(id).to_bytes_with_nul() != LOG_STORE_1 {
+        if CStr::from_ptr(id) != LOG_STORE_1 {
             return fail(E_UNSUPPORTED, "this plugin is a chronik.log_store/1");
         }
         let view = HostView { raw: host, log: *service(host, HOST_LOG_1)?, task: *service(host, HOST_TASK_1)? };
         let config: &HostConfig = service(host, HOST_CONFIG_1)?;
         let dir = (config.data_dir)(host);
         let dir = std::ffi::OsStr::from_bytes(slice(dir.data as *const u8, dir.size));
-        let inflight = get_int(host, config, b"max_inflight_bytes\0")?;
-        let compact = get_int(host, config, b"compact_bytes\0")?;
+        let inflight = get_int(host, config, c"max_inflight_bytes")?;
+        let compact = get_int(host, config, c"compact_bytes")?;
         *this = Arc::into_raw(Arc::new(Store::new(view, dir.into(), inflight, compact))) as *mut c_void;
         Ok(OK)
     })
@@ -235,25 +236,21 @@ extern "C" fn stats(this: *mut c_void, out: *mut LogStats) -> Status {
 struct Constant<T>(T);
 unsafe impl<T> Sync for Constant<T> {}
 
-const fn text(literal: &'static [u8]) -> *const c_char {
-    literal.as_ptr() as *const c_char
-}
-
 static OPTIONS: Constant<[Opt; 2]> = Constant([
     Opt {
-        key: text(b"max_inflight_bytes\0"),
-        kind: text(b"bytes\0"),
-        dflt: text(b"8MiB\0"),
-        range: text(b"4KiB..1GiB\0"),
-        doc: text(b"Per lane: how much may wait to be written before submit answers CHR_E_BUSY.\0"),
+        key: c"max_inflight_bytes".as_ptr(),
+        kind: c"bytes".as_ptr(),
+        dflt: c"8MiB".as_ptr(),
+        range: c"4KiB..1GiB".as_ptr(),
+        doc: c"Per lane: how much may wait to be written before submit answers CHR_E_BUSY.".as_ptr(),
         flags: 0,
     },
     Opt {
-        key: text(b"compact_bytes\0"),
-        kind: text(b"bytes\0"),
-        dflt: text(b"64MiB\0"),
-        range: text(b"64KiB..1024GiB\0"),
-        doc: text(b"The journal is rewritten after it has grown by this much, if less than half of it is alive.\0"),
+        key: c"compact_bytes".as_ptr(),
+        kind: c"bytes".as_ptr(),
+        dflt: c"64MiB".as_ptr(),
+        range: c"64KiB..1024GiB".as_ptr(),
+        doc: c"The journal is rewritten after it has grown by this much, if less than half of it is alive.".as_ptr(),
         flags: 0,
     },
 ]);
@@ -277,17 +274,17 @@ static TABLE: LogStore = LogStore {
 };
 
 static INTERFACES: Constant<[Iface; 1]> =
-    Constant([Iface { id: text(LOG_STORE_1), table: &TABLE as *const LogStore as *const c_void }]);
+    Constant([Iface { id: LOG_STORE_1.as_ptr(), table: &TABLE as *const LogStore as *const c_void }]);
 
 static PLUGIN: Constant<Plugin> = Constant(Plugin {
     struct_size: size_of::<Plugin>() as u32,
     abi_epoch: ABI_EPOCH,
-    id: text(b"chronik.example.store_rust\0"),
-    version: text(b"1.0.0\0"),
-    vendor: text(b"chronik\0"),
-    license: text(b"Apache-2.0\0"),
-    url: text(b"\0"),
-    built_with: text(b"rustc, no crates\0"),
+    id: c"chronik.example.store_rust".as_ptr(),
+    version: c"1.0.0".as_ptr(),
+    vendor: c"chronik".as_ptr(),
+    license: c"Apache-2.0".as_ptr(),
+    url: c"".as_ptr(),
+    built_with: c"rustc, no crates".as_ptr(),
     options: OPTIONS.0.as_ptr(),
     option_count: 2,
     iface_count: 1,
@@ -301,7 +298,7 @@ static PLUGIN: Constant<Plugin> = Constant(Plugin {
     get_extension: None,
 });
 
-#[no_mangle]
+#[unsafe(no_mangle)]
 pub extern "C" fn chronik_plugin_main_v1() -> *const Plugin {
     &PLUGIN.0
 }

@@ -29,7 +29,7 @@ pub fn fail<T>(status: Status, why: &str) -> Answer<T> {
 }
 
 // Of libc, which std links anyway.
-extern "C" {
+unsafe extern "C" {
     fn flock(fd: c_int, operation: c_int) -> c_int;
     fn fstatvfs(fd: c_int, out: *mut [u64; 16]) -> c_int; // struct statvfs of 64-bit Linux: 11 words, then spare
 }
