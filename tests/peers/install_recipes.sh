@@ -10,7 +10,7 @@ tests/peers/fetch_jars.sh tests/kafka_suite build/peers/kafka-suite/lib  # for J
 tests/peers/install_conda_tool.sh postgres postgresql=17 >/dev/null
 rm -rf "$installed/m2"
 cmp -s $list $installed/requirements.txt && exit
-/usr/bin/python3 -m venv --clear $installed/python
+tests/peers/create_venv.sh $installed/python
 if ! timeout 600 $installed/python/bin/pip install -q -r $list >$installed/pip.log 2>&1; then
   echo "skipped: the Python programs could not be installed (no network?); see $installed/pip.log"
   exit 77

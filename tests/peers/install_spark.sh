@@ -10,12 +10,9 @@ tests/peers/fetch_jars.sh "$source" "$installed/connector" | sed 's/^skipped: /s
 rm -rf "$installed/m2"
 if ! cmp -s "$source/requirements.txt" "$installed/requirements.txt"; then
   rm -f "$installed/requirements.txt"
-  if ! /usr/bin/python3 -m venv --clear "$installed/python" >"$installed/pip.log" 2>&1; then
-    echo "skipped: Spark needs a virtual environment for Python (apt-get install python3-venv)"
-    exit $skipped
-  fi
+  tests/peers/create_venv.sh "$installed/python"
   if ! timeout 1800 "$installed/python/bin/pip" install -q --no-cache-dir --require-hashes -r "$source/requirements.txt" \
-    >>"$installed/pip.log" 2>&1; then
+    >"$installed/pip.log" 2>&1; then
     echo "skipped: pyspark could not be installed (no network?); see $installed/pip.log"
     exit $skipped
   fi
