@@ -12,10 +12,11 @@ std::optional<std::string> NullableBytes(const void* data, size_t size) {
   return std::string(static_cast<const char*>(data), size);
 }
 
-const Json::Value& TypedField(const Json::Value& object, const std::string& name, bool (Json::Value::*fits)() const,
-                              const std::string& type) {
-  const Json::Value& field = object[name];
-  if (!field.isNull() && !(field.*fits)()) throw Failure(kUsage, "\"" + name + "\" is not " + type);
+const Json::Value& TypedField(const Json::Value& object, std::string_view name, bool (Json::Value::*fits)() const,
+                              std::string_view type) {
+  const std::string key(name);
+  const Json::Value& field = object[key];
+  if (!field.isNull() && !(field.*fits)()) throw Failure(kUsage, "\"" + key + "\" is not " + std::string(type));
   return field;
 }
 
