@@ -7,6 +7,7 @@ client has no share consumer, so the queue and Java run only with the clients of
 
 import pathlib
 import re
+import shutil
 import signal
 import tempfile
 import unittest
@@ -70,8 +71,9 @@ class CurrentClients(TutorialTest):
     @unittest.skipUnless((PEERS / "python/requirements.txt").exists() and any(PEERS.glob("java/lib/kafka-clients-*")),
                          "the Python and Java clients are not installed; see tests/peers")
     def test_the_whole_page(self):
+        java = shutil.which("java")  # the page's own PATH has only Debian's, which is too old for the examples
         self.follow(prelude=f'PATH="{PEERS}/python/bin:$PATH"\n'
-                            f'java() {{ ln -sfn "{PEERS}/java/lib" java/lib; command java "$@"; }}\n')
+                            f'java() {{ ln -sfn "{PEERS}/java/lib" java/lib; "{java}" "$@"; }}\n')
 
 
 if __name__ == "__main__":
