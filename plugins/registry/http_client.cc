@@ -41,7 +41,7 @@ std::vector<std::string> ParseServers(std::string_view text) {
 
 CURLM* NewMultiHandle() {
   chronik::sdk::InitializeCurl();
-  CURLM* const multi = curl_multi_init();
+  CURLM* const multi = chronik::sdk::NewCurlMulti();
   if (multi == nullptr) throw Error(CHR_E_INTERNAL, "libcurl cannot be initialized");
   return multi;
 }

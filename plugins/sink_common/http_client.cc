@@ -81,7 +81,7 @@ HttpClient::Settings HttpClient::SettingsOf(const chronik::sdk::Host& host) {
 
 HttpClient::HttpClient(const Settings& settings) : settings_(settings) {
   chronik::sdk::InitializeCurl();
-  multi_ = curl_multi_init();
+  multi_ = chronik::sdk::NewCurlMulti();
   if (multi_ == nullptr) throw std::bad_alloc();
 }
 

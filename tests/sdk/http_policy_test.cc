@@ -62,7 +62,9 @@ TEST(HttpProxy, IsUsedAsThePolicyAndTheEnvironmentSay) {
     ClearProxyVariables();
     ::setenv(row.variable, proxy.url().c_str(), 1);
     ::setenv("no_proxy", row.no_proxy, 1);
-    EXPECT_EQ(Get({.proxy = row.use}, row.scheme + closed) == CURLE_COULDNT_CONNECT, !row.proxied);
+    const CURLcode code = Get({.proxy = row.use}, row.scheme + closed);
+    // A refused tunnel has this code too in newer versions of libcurl, so only the proxy can tell.
+    EXPECT_TRUE(row.proxied || code == CURLE_COULDNT_CONNECT) << code;
     EXPECT_EQ(proxy.requests().size(), row.proxied ? 1U : 0U);
   }
   ClearProxyVariables();

@@ -85,4 +85,14 @@ class HttpHeaders {
   std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> list_{nullptr, &curl_slist_free_all};
 };
 
+// A multi handle whose cleanup does not wait for a silent name server, or null without memory.
+inline CURLM* NewCurlMulti() {
+  // CURLMOPT_QUICK_EXIT is given by number, because the library may be newer than its headers. One that lacks the
+  // option follows the transfer's CURLOPT_QUICK_EXIT.
+  constexpr int kQuickExit = CURLOPTTYPE_LONG + 21;
+  CURLM* const multi = curl_multi_init();
+  if (multi != nullptr) curl_multi_setopt(multi, static_cast<CURLMoption>(kQuickExit), 1L);
+  return multi;
+}
+
 CHRONIK_SDK_END
