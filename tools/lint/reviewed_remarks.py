@@ -15,8 +15,6 @@ import tree
 REVIEWED = [
     ("/usr/include/jsoncpp/json/forwards.h", "bugprone-forward-declaration-namespace", 2,
      "jsoncpp's Reader and Writer are not the protocol's"),
-    ("kernel/admin/api.cc", "readability-identifier-naming", 2, "template parameters are named like constants"),
-    ("kernel/admin/api.h", "readability-identifier-naming", 3, "template parameters are named like constants"),
     ("kernel/host/plugin_loader.cc", "readability-identifier-naming", 2, "static members are named like other members"),
     ("kernel/log/log_store.cc", "clang-analyzer-cplusplus.NewDelete", 1,
      "the head of the list has no predecessor, so Take replaces it"),
