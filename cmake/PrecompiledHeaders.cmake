@@ -78,5 +78,7 @@ function(chronik_precompile target kind)
     endif()
   endif()
   _chronik_precompile_flags(${target} ${kind})
-  target_precompile_headers(${target} REUSE_FROM ${owner})
+  if(NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)  # CMake 4 would warn once for each target
+    target_precompile_headers(${target} REUSE_FROM ${owner})
+  endif()
 endfunction()
