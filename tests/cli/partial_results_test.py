@@ -41,6 +41,20 @@ ABOUT_NODES = {"cluster status", "cluster members", "cluster upgrade status", "p
                "balance plan", "balance explain t 0", "support-bundle"}
 # Once these have begun, they wait for their broker to return.
 WAIT_FOR_THE_BROKER = {"datacenter failover"}
+RESET_OFFSETS = "group reset-offsets g --topic t --to latest --execute"
+# These commands answer differently once they are done, and a run that is cut can get that far. The listed commands undo
+# them, so that all runs start from the same state.
+UNDO = {"topic create u": ["topic delete u"],
+        "topic add-partitions u --partitions 2": ["topic delete u", "topic create u"],
+        "topic delete u": ["topic create u"],
+        RESET_OFFSETS: ["group delete g"],
+        "group delete g": [RESET_OFFSETS],
+        "user create v --password-stdin": ["user delete v"],
+        "user delete v": ["user create v --password-stdin"],
+        "telemetry delete s": ["telemetry set s --metrics *"],
+        "acl delete --principal User:v": ["acl create --allow-principal User:v --producer --topic t"],
+        "group delete-offsets q --topic t": ["queue delete q", "queue create q --topic t"],
+        "queue delete q": ["queue create q --topic t"]}
 
 
 class DyingRelay(socketserver.ThreadingTCPServer):
@@ -118,6 +132,19 @@ class PartialResults(CtlTest):
         lacks = sorted(path for path, count in extent_of(whole.out).items() if has.get(path, 0) < count)
         return f"exit code 0 without {lacks}" if lacks else ""
 
+    def run_cut(self, relay, command, requests=float("inf"), timeout=50):
+        """Runs the command with a broker that is gone after `requests`. Returns the answer and whether it was cut."""
+        for step in UNDO.get(command, []):
+            self.run_at(relay.address, step)  # fails if no earlier run has changed anything
+        relay.revive(requests)
+        answer = self.run_at(relay.address, command, timeout)
+        was_cut = relay.dead
+        relay.revive(float("inf"))
+        if command in UNDO and answer.code == 0:
+            self.assertNotEqual(self.run_at(relay.address, command).out, answer.out,
+                                f"{command}, after {requests} requests: exit code 0, but it is not done")
+        return answer, was_cut
+
     def kill_midway(self, commands):
         """Returns the problems. The commands run in order, since they depend on each other."""
         problems = []
@@ -127,19 +154,20 @@ class PartialResults(CtlTest):
             for command in commands:
                 successes = []
                 for requests in CUTS:
-                    relay.revive(requests)
-                    answer = self.run_at(relay.address, command, timeout=1)
-                    if not relay.dead:
+                    answer, was_cut = self.run_cut(relay, command, requests, timeout=1)
+                    if not was_cut:
                         break
                     if answer.code == 0:
                         successes.append((requests, answer))
-                relay.revive(float("inf"))
-                whole = answer if answer.code == 0 else self.run_at(relay.address, command)
+                whole = answer if answer.code == 0 else self.run_cut(relay, command)[0]
+                if command in UNDO:
+                    self.assertEqual(whole.code, 0, f"{command} was not undone: {whole.err}")
                 problems += [f"{command}, after {requests} requests: {problem}" for requests, cut in successes
                              if (problem := self.problem_with(whole, cut) if whole.code == 0 else "it differs from a whole run")]
         return problems
 
     def test_the_broker_is_killed_midway(self):
+        self.assertLessEqual(set(UNDO), set(OTHERS))
         on_one_broker = [f"--broker 1 {command}" for command in AS_ON_THE_SOCKET if command not in WAIT_FOR_THE_BROKER]
         reports = [command for command in REPORTS if command not in OTHERS]
         by_object = {}
