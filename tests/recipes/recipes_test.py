@@ -82,7 +82,7 @@ class Recipes(unittest.TestCase):
         server, client = self.recipe("Schema registry")
         self.shell(f"tar --no-same-owner -xf {INSTALLED}/apicurio/*.tar.gz")
         with self.running(server):
-            wait_until(lambda: call(8080, "GET", "/health/ready")[0] == 200, 120, "the registry")
+            wait_until(lambda: call(9000, "GET", "/health/ready")[0] == 200, 120, "the registry")
             self.assertEqual(self.shell("python", input=client), "{'item': 'tea'}\n")
 
     def test_debezium(self):

@@ -11,13 +11,13 @@ import contextlib
 import json
 import re
 import signal
-import subprocess
 import sys
 import unittest
 
 from chronik_process import free_ports, plugins_with, wait_until
 from cluster_nodes import ClusterTest, admin, await_healthy, ctl, read_all
 from peer_programs import SOURCE, call
+from rules import apicurio
 from rules.schema_case import PLUGIN
 from secure_nodes import connect
 from single_requests import batch_of, create, new_topic, produce
@@ -28,7 +28,6 @@ from interop_platform_test import SaslCluster
 from interop_security_test import PASSWORD
 from interop_security_tools_test import write_login
 
-APICURIO = interop_test.PEERS / "recipes/apicurio"
 TOTALS = "shop.events.totals"
 SCHEMA = {"type": "object", "properties": {"item": {"type": "string"}, "count": {"type": "integer"}},
           "required": ["item", "count"]}
@@ -63,11 +62,12 @@ class ManualsCluster(SaslCluster):
 
 
 @unittest.skipUnless(interop_test.Java.needs.exists(), "not installed: tests/peers/install_java_clients.sh")
-@unittest.skipUnless(any(APICURIO.glob("*.tar.gz")), "not installed: tests/peers/install_recipes.sh")
+@unittest.skipUnless(apicurio.ARCHIVES, "not installed: tests/peers/install_recipes.sh")
 class Applications(ClusterTest):
     def setUp(self):
-        self.registry_port, self.connect_port = free_ports(2)
-        self.cluster = self.enterContext(ManualsCluster(f"http://127.0.0.1:{self.registry_port}/apis/ccompat/v6"))
+        self.registry = apicurio.Apicurio()
+        [self.connect_port] = free_ports(1)
+        self.cluster = self.enterContext(ManualsCluster(self.registry.url))
         self.nodes, self.folder = list(self.cluster.nodes.values()), self.cluster.root
         self.programs, self.ordered = {}, collections.Counter()
 
@@ -88,11 +88,9 @@ class Applications(ClusterTest):
         """Returns the id of the schema of the totals."""
         folder = self.folder / "apicurio"
         folder.mkdir()
-        subprocess.run(["tar", "--no-same-owner", "-xf", *APICURIO.glob("*.tar.gz")], cwd=folder, check=True)
-        self.start("registry", f"-Djava.io.tmpdir={folder}", "-Dquarkus.http.host=127.0.0.1",
-                   f"-Dquarkus.http.port={self.registry_port}", "-jar", *folder.glob("*-runner.jar"))
-        self.wait(lambda: call(self.registry_port, "GET", "/health/ready")[0] == 200, "the registry is ready")
-        status, answer = call(self.registry_port, "POST", f"/apis/ccompat/v6/subjects/{TOTALS}-value/versions",
+        self.start("registry", *self.registry.unpack(folder))
+        self.wait(self.registry.is_ready, "the registry is ready")
+        status, answer = call(self.registry.port, "POST", f"{apicurio.CONFLUENT_API}/subjects/{TOTALS}-value/versions",
                               {"schemaType": "JSON", "schema": json.dumps(SCHEMA)}, AS_JSON)
         self.assertEqual(status, 200, answer)
         return json.loads(answer)["id"]

@@ -9,8 +9,9 @@ import subprocess
 import tempfile
 import unittest
 
-from chronik_process import free_ports, wait_until
-from peer_programs import SOURCE, call
+from chronik_process import wait_until
+from peer_programs import SOURCE
+from rules.apicurio import Apicurio
 from rules.schema_broker_test import broker_with, create_topic
 
 INSTALLED = SOURCE / "build/peers/recipes"
@@ -19,13 +20,11 @@ INSTALLED = SOURCE / "build/peers/recipes"
 @unittest.skipUnless((INSTALLED / "requirements.txt").exists(), "run tests/peers/install_recipes.sh")
 class Serializers(unittest.TestCase):
     def start_apicurio(self, directory):
-        [port] = free_ports(1)
-        subprocess.run(["tar", "--no-same-owner", "-xf", *INSTALLED.glob("apicurio/*.tar.gz")], cwd=directory, check=True)
-        command = ["java", "-XX:TieredStopAtLevel=1", f"-Djava.io.tmpdir={directory}", "-Dquarkus.http.host=127.0.0.1",
-                   f"-Dquarkus.http.port={port}", "-jar", *directory.glob("*-runner.jar")]
+        registry = Apicurio()
+        command = ["java", "-XX:TieredStopAtLevel=1", *registry.unpack(directory)]
         self.addCleanup(self.enterContext(subprocess.Popen(command, cwd=directory, stdout=subprocess.DEVNULL)).kill)
-        wait_until(lambda: call(port, "GET", "/health/ready")[0] == 200, 120, "the registry")
-        return f"http://127.0.0.1:{port}/apis/ccompat/v6"
+        wait_until(registry.is_ready, 120, "the registry")
+        return registry.url
 
     def test_three_formats(self):
         directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
