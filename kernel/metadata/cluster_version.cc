@@ -14,6 +14,7 @@ Formats FormatsOf(ClusterVersion version) {
       {.commands = 5, .snapshot = 5},
       {.commands = 5, .snapshot = 5},
       {.commands = 5, .snapshot = 5},
+      {.commands = 5, .snapshot = 5},
   }};
   return kByVersion[std::clamp(version, kFirstClusterVersion, kNewestClusterVersion) - size_t{1}];
 }

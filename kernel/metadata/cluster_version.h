@@ -35,7 +35,7 @@ inline constexpr ClusterVersion kResourceConfigsVersion = 4;  // ChangeResourceC
 inline constexpr ClusterVersion kLinkOwnersVersion = 4;       // claims, copied offsets, cuts, updates, failback
 inline constexpr ClusterVersion kSegmentsVersion = 5;         // segments and the tier's end in checkpoints
 inline constexpr ClusterVersion kDeferredSyncVersion = 5;     // durability=replicated
-inline constexpr ClusterVersion kNewestClusterVersion = 5;
+inline constexpr ClusterVersion kNewestClusterVersion = 6;
 
 // The version's name in Kafka's ApiVersions and UpdateFeatures (KIP-584).
 inline constexpr std::string_view kClusterVersionFeature = "cluster.version";
