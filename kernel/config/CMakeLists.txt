@@ -5,7 +5,7 @@ chronik_library(chronik_config
   SOURCES config.cc cross_check.cc datacenter_options.cc document.cc environment.cc explain.cc flags.cc host_port.cc
           json_document.cc kafka_names.cc kernel_options.cc
           listeners.cc loader.cc manual.cc security_options.cc nearest.cc node_value.cc option.cc peers.cc schema.cc settings.cc source.cc text.cc toml_document.cc value_text.cc
-          scope.cc store_options.cc warnings.cc plugin_kind.cc kernel_plugins.cc archive_options.cc balancer_options.cc
+          scope.cc security_checks.cc store_options.cc warnings.cc plugin_kind.cc kernel_plugins.cc archive_options.cc balancer_options.cc
   PUBLIC chronik_base
   PRIVATE chronik_sdk jsoncpp_lib gflags)
 # The tools' Kafka client uses these two, and needs no gflags.

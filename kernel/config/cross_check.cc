@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "kernel/config/security_checks.h"
 #include "kernel/config/settings.h"
 #include "kernel/config/store_options.h"
 

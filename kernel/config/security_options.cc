@@ -3,49 +3,11 @@
 
 #include <algorithm>
 
-#include "kernel/config/listeners.h"
+#include "kernel/config/findings.h"
 #include "kernel/model/settings.h"
 
 namespace chronik::config {
 namespace {
-
-using StringList = std::vector<std::string>;
-
-// Reads keys that may be absent, and collects lines about them.
-struct Findings {
-  template <class T>
-  T Get(std::string_view name) const {
-    const Entry* const entry = config.Find(name);
-    const T* const value = entry != nullptr ? std::get_if<T>(&entry->value) : nullptr;
-    return value != nullptr ? *value : T();
-  }
-  std::string Text(std::string_view name) const { return Get<std::string>(name); }
-  bool HasPlugin(const std::string& kind) const {
-    const std::string name = Text("plugins." + kind + ".plugin");
-    return !name.empty() && name != "none";
-  }
-  void Add(std::string_view name, const std::string& what) {
-    if (const Entry* const entry = config.Find(name)) lines.push_back(ProblemText(entry->origin.where, name, what));
-  }
-
-  const Config& config;
-  StringList lines = {};
-};
-
-void CheckNamedListeners(Findings& found) {
-  for (const Listener& listener : NamedListeners(found.config)) {
-    if (listener.listen.IsWildcard() && listener.advertised.port == 0) {
-      found.Add("broker.listeners", "clients cannot be told to connect to " + listener.listen.ToString() +
-                                        "; give the listener " + listener.name + " an `advertised` address");
-    }
-    const bool same_address = listener.listen.port != 0 && listener.listen == found.Get<HostPort>("broker.listen");
-    if (HasDefaultListener(found.config) && (listener.name == kDefaultListenerName || same_address)) {
-      found.Add("broker.listeners", "the listener " + listener.name +
-                                        " has the name or the address of broker.listen; " +
-                                        "remove broker.listen and broker.advertised_listener, or change the listener");
-    }
-  }
-}
 
 void CheckMechanisms(Findings& found) {
   const StringList known = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"};
@@ -92,33 +54,6 @@ void CheckGroupsClaim(Findings& found) {
   // A JSONPath or a JSON pointer would match no claim, and every user would silently have no groups.
   if (claim.find_first_of("$/.") == 0 || claim.ends_with('.') || claim.find_first_of("[*") != std::string::npos)
     found.Add(key, "'" + claim + "' is not a claim's name, or names joined by dots as in realm_access.roles");
-}
-
-void CheckNoSuperGroups(Findings& found) {
-  for (const std::string& user : found.Get<StringList>("security.super_users")) {
-    if (user.starts_with("Group:"))
-      found.Add("security.super_users", "'" + user + "' makes no member a super user; give the group ACLs instead");
-  }
-}
-
-bool AnonymousMayDoEverything(const Findings& found) {
-  const auto super_users = found.Get<StringList>("security.super_users");
-  return !found.Get<bool>("security.authorization") || std::ranges::count(super_users, "User:ANONYMOUS") > 0;
-}
-
-void WarnOfOpenListener(Findings& found, const char* key, const Listener& listener) {
-  if (listener.listen.IsLoopback()) return;
-  const std::string where = listener.listen.ToString();
-  if (listener.protocol == "sasl_plaintext") {
-    found.Add(key, "passwords, tokens and records cross the network to " + where + " in clear text; use sasl_ssl");
-  } else if (!listener.sasl() && listener.tls_client_auth != "required" && AnonymousMayDoEverything(found)) {
-    found.Add(key, "anybody who reaches " + where + " can read, write and delete every topic; see docs/security.md");
-  }
-}
-
-bool IsExposed(const std::string& listen) {
-  const Result<HostPort> address = ParseHostPort(listen);
-  return address.ok() && !address->IsLoopback();
 }
 
 }  // namespace
@@ -224,61 +159,10 @@ bool ClientsMayHaveGroups(const Config& config) {
   return !found.Text("security.oauth.groups_claim").empty() || found.HasPlugin("authenticator");
 }
 
-std::vector<std::string> SecurityProblems(const Config& config) {
-  Findings found{config};
-  CheckNamedListeners(found);
+void CheckLogins(Findings& found) {
   CheckMechanisms(found);
   CheckOAuth(found);
   CheckGroupsClaim(found);
-  if (!found.Text("security.oauth.groups_claim").empty()) CheckNoSuperGroups(found);
-  for (const std::string& user : found.Get<StringList>("security.super_users")) {
-    if (!user.contains(':')) {
-      found.Add("security.super_users",
-                "'" + user + "' lacks its type: write User:" + user +
-                    (user.contains('=') ? ", or put a subject with commas in double quotes" : ""));
-    } else if (user.contains(";User:") || user == "User:*") {
-      found.Add("security.super_users", "'" + user + "' is not one principal; list each by itself");
-    }
-  }
-  if (found.HasPlugin("authorizer") && !found.Get<bool>("security.authorization"))
-    found.Add("plugins.authorizer.plugin", "is never asked unless security.authorization is true");
-  return std::move(found.lines);
-}
-
-std::vector<std::string> SecurityWarnings(const Config& config) {
-  Findings found{config};
-  if (HasDefaultListener(config))
-    WarnOfOpenListener(found, "broker.listen", {"", found.Get<HostPort>("broker.listen"), {}, "plaintext"});
-  const std::vector<Listener> listeners = NamedListeners(config);
-  for (const Listener& listener : listeners) WarnOfOpenListener(found, "broker.listeners", listener);
-  if (!found.Get<bool>("security.authorization") && !found.Get<StringList>("security.super_users").empty())
-    found.Add("security.super_users",
-              "has no effect while security.authorization is false: everybody may do everything");
-  if (!found.Get<bool>("security.authorization") && !found.Text("security.oauth.groups_claim").empty())
-    found.Add("security.oauth.groups_claim", "no ACL of a group applies while security.authorization is false");
-  if (found.HasPlugin("authenticator")) CheckNoSuperGroups(found);  // only a warning: released configs stay valid
-  if (found.Get<bool>("security.allow_everyone_if_no_acl_found")) {
-    found.Add("security.allow_everyone_if_no_acl_found",
-              found.Get<bool>("security.authorization")
-                  ? "every client can change ACLs and users unless the cluster resource has an ACL"
-                  : "has no effect while security.authorization is false");
-  }
-  if (std::ranges::none_of(listeners, &Listener::sasl)) {
-    if (!found.Text("security.oauth.jwks_url").empty()) found.Add("security.oauth.jwks_url", "no listener has SASL");
-    if (found.HasPlugin("authenticator")) found.Add("plugins.authenticator.plugin", "no listener has SASL");
-  }
-  if (found.Text("security.oauth.jwks_url").starts_with("http://"))
-    found.Add("security.oauth.jwks_url", "without https, whoever can change this traffic can issue tokens");
-  const std::string rpc = found.Text("plugins.transport.listen");
-  const std::string tls = found.Text("plugins.transport.tls");
-  if (IsExposed(rpc) && tls == "off")
-    found.Add("plugins.transport.tls",
-              "anybody who reaches " + rpc + " can join the cluster and receive all records; see docs/security.md");
-  const std::string http = found.Text("plugins.metrics_exporter.listen");
-  if (IsExposed(http) && found.Text("plugins.metrics_exporter.password_file").empty())
-    found.Add("plugins.metrics_exporter.password_file",
-              "is empty, so anybody who reaches " + http + " sees the names of topics and groups");
-  return std::move(found.lines);
 }
 
 }  // namespace chronik::config

@@ -11,6 +11,8 @@
 
 namespace chronik::config {
 
+struct Findings;
+
 struct OAuthSettings {
   std::string jwks_url;  // empty: no tokens are checked
   std::string ca_file;
@@ -43,8 +45,7 @@ std::vector<OptionSpec> OAuthOptions();
 // True with a claim for them, and with an authenticator plugin, which may name some.
 bool ClientsMayHaveGroups(const Config& config);
 
-// Lines as ProblemText makes them. The first tolerates keys that are absent because their values were refused.
-std::vector<std::string> SecurityProblems(const Config& config);
-std::vector<std::string> SecurityWarnings(const Config& config);
+// Checks the SASL mechanisms and [security.oauth].
+void CheckLogins(Findings& found);
 
 }  // namespace chronik::config

@@ -5,7 +5,7 @@
 
 #include "kernel/config/datacenter_options.h"
 #include "kernel/config/listeners.h"
-#include "kernel/config/security_options.h"
+#include "kernel/config/security_checks.h"
 
 namespace chronik::config {
 namespace {
