@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -34,12 +35,20 @@ struct HttpResponse {
 // `path` without the query. Called on the server's thread; what it throws becomes a 500.
 using HttpHandler = std::function<HttpResponse(std::string_view path)>;
 
+// The parts of a request that decide whether it is admitted. A header that is absent is empty.
+struct RequestHead {
+  std::string_view path;  // without the query
+  std::string_view authorization;
+  std::string_view host;
+  std::string_view origin;
+};
+
 // Both are called on the server's thread.
 struct HttpSecurity {
   // The TLS context for a new connection. Unset: no TLS.
   std::function<std::shared_ptr<boost::asio::ssl::context>()> tls;
-  // Whether a request with this Authorization header reaches the handler; if not, it gets a 401. Unset: all do.
-  std::function<bool(std::string_view path, std::string_view authorization)> admits;
+  // The response to a request that must not reach the handler. Unset: all reach it.
+  std::function<std::optional<HttpResponse>(const RequestHead&)> refusal;
 };
 
 // Start, then Stop, from one thread.

@@ -42,7 +42,7 @@ TEST(HttpServer, AConnectionThatSaysNothingIsClosed) {
 
 HttpSecurity TlsWithoutACertificate() {
   using Context = boost::asio::ssl::context;
-  return {.tls = [] { return std::make_shared<Context>(Context::tls_server); }, .admits = {}};
+  return {.tls = [] { return std::make_shared<Context>(Context::tls_server); }, .refusal = {}};
 }
 
 TEST(HttpServer, AHandshakeThatStallsIsClosed) {

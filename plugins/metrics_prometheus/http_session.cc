@@ -87,18 +87,18 @@ void HttpSession::Answer(const Request& request) {
     // A body that was announced is not read: the next request would be looked for inside it.
     return Send(PlainText(405, "only GET and HEAD\n"), true, false);
   }
-  const auto target = request.target();
-  const auto authorization = request[http::field::authorization];
-  Send(Handle({target.data(), target.size()}, {authorization.data(), authorization.size()}), !head, keep_alive);
+  const std::string_view target = request.target();
+  Send(Handle({.path = target.substr(0, target.find('?')),
+               .authorization = request[http::field::authorization],
+               .host = request[http::field::host],
+               .origin = request[http::field::origin]}),
+       !head, keep_alive);
 }
 
-HttpResponse HttpSession::Handle(std::string_view target, std::string_view authorization) const noexcept {
+HttpResponse HttpSession::Handle(const RequestHead& head) const noexcept {
   try {
-    const std::string_view path = target.substr(0, target.find('?'));
-    if (security_.admits && !security_.admits(path, authorization)) {
-      return PlainText(401, "this path needs a username and password\n");
-    }
-    return handler_(path);
+    if (auto refusal = security_.refusal ? security_.refusal(head) : std::nullopt) return *std::move(refusal);
+    return handler_(head.path);
   } catch (const std::exception& e) {
     return PlainText(500, std::string(e.what()) + "\n");
   }

@@ -45,7 +45,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   void Read();
   void OnRead(boost::system::error_code ec);
   void Answer(const Request& request);
-  HttpResponse Handle(std::string_view target, std::string_view authorization) const noexcept;
+  HttpResponse Handle(const RequestHead& head) const noexcept;
   void Send(HttpResponse response, bool with_body, bool keep_alive);
   void OnSent(boost::system::error_code ec, bool keep_alive);
   void EndTls();

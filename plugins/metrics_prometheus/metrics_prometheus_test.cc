@@ -154,7 +154,8 @@ TEST_F(MetricsPrometheusTest, HeadHasTheLengthAndNoBody) {
 TEST_F(MetricsPrometheusTest, PipelinedRequestsAreAnsweredInOrder) {
   Client client(Up());
   client.Send(
-      "GET /livez HTTP/1.1\r\nHost: x\r\n\r\nGET /none HTTP/1.1\r\nHost: x\r\n\r\nGET /readyz HTTP/1.1\r\nHost: "
+      "GET /livez HTTP/1.1\r\nHost: x\r\n\r\nGET /none HTTP/1.1\r\nHost: localhost\r\n\r\nGET /readyz "
+      "HTTP/1.1\r\nHost: "
       "x\r\n\r\n");
   EXPECT_EQ(client.Receive().status(), 200u);
   EXPECT_EQ(client.Receive().status(), 404u);

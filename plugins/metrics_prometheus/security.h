@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Turns the options for TLS and the password into what the HTTP server needs.
+// Decides who may use the HTTP server: TLS, the password, and no request that a web page has made.
 #pragma once
 
 #include <string>

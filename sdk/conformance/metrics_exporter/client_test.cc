@@ -86,7 +86,7 @@ TEST(Clients, ThatReadNothingDelayNobodyAndTakeBoundedMemory) {
   }
   const size_t before = ResidentKib();
   std::string requests;
-  for (int i = 0; i < 200; ++i) requests += "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n";
+  for (int i = 0; i < 200; ++i) requests += "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n";
   std::vector<std::unique_ptr<HttpClient>> readers_of_nothing;
   for (int i = 0; i < kClients; ++i) {
     readers_of_nothing.push_back(std::make_unique<HttpClient>(address, kPatience, 4096));
@@ -125,7 +125,7 @@ TEST(Clients, ThatSendNonsenseEndTheirOwnConnectionOnly) {
       "GET\r\n\r\n",
       "GET /metrics HTTP/9.9\r\n\r\n",
       "GET /metrics HTTP/1.1\r\nContent-Length: x\r\n\r\n",
-      "POST /metrics HTTP/1.1\r\nHost: x\r\nContent-Length: 18446744073709551615\r\n\r\n",
+      "POST /metrics HTTP/1.1\r\nHost: localhost\r\nContent-Length: 18446744073709551615\r\n\r\n",
       "\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03 a hello of TLS\r\n\r\n",
   };
   for (const std::string& text : nonsense) {
@@ -136,7 +136,7 @@ TEST(Clients, ThatSendNonsenseEndTheirOwnConnectionOnly) {
   }
   for (int i = 0; i < 50; ++i) {
     HttpClient leaves(address);
-    leaves.Send("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n");
+    leaves.Send("GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n");
   }
   EXPECT_EQ(beside.Get("/livez").status(), 200u) << "ME-11: a connection beside goes on";
   ExpectProbeIsAnswered(address, "after nonsense");

@@ -105,7 +105,7 @@ TEST(Lifecycle, StopIsPromptWhateverClientsDo) {
   HttpClient half(exporter.address());
   half.Send("GET /livez HT");
   HttpClient slow(exporter.address(), kPatience, 4096);
-  slow.Send("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n");
+  slow.Send("GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n");
   EXPECT_EQ(HttpClient(exporter.address()).Get("/livez").status(), 200u);
   const auto began = steady_clock::now();
   exporter.Stop(std::chrono::hours(1));

@@ -92,7 +92,7 @@ class HttpClient {
     return out;
   }
   HttpAnswer Get(const std::string& path) {
-    Send("GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n");
+    Send("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
     return Receive();
   }
   // Waits for the end of the connection; false if something came instead.
