@@ -6,6 +6,7 @@
 #include "kernel/config/kafka_names.h"
 #include "kernel/config/listeners.h"
 #include "kernel/config/nearest.h"
+#include "kernel/config/ways_in.h"
 
 namespace chronik::config {
 namespace {
@@ -82,7 +83,8 @@ std::string PrintConfig(const Config& config) {
     // To set these would add a listener.
     const bool unused = (entry.spec.name() == "broker.listen" || entry.spec.name() == "broker.advertised_listener") &&
                         !HasDefaultListener(config);
-    std::string line = (unused ? "# " : "") + entry.spec.key + " = " + FormatValue(entry.spec, entry.value);
+    std::string line =
+        (unused || OpensIfWritten(entry) ? "# " : "") + entry.spec.key + " = " + FormatValue(entry.spec, entry.value);
     line.append(line.size() < kCommentColumn ? kCommentColumn - line.size() : 1, ' ');
     out += line + "# " + OneLine(entry.origin.where) + '\n';
   }

@@ -197,4 +197,11 @@ std::vector<Listener> NamedListeners(const Config& config) {
   return listeners;
 }
 
+std::vector<Listener> AllListeners(const Config& config) {
+  std::vector<Listener> all = NamedListeners(config);
+  if (HasDefaultListener(config))
+    all.insert(all.begin(), {kDefaultListenerName, ValueOr<HostPort>(config, "broker.listen"), {}, "plaintext"});
+  return all;
+}
+
 }  // namespace chronik::config

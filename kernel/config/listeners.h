@@ -24,5 +24,7 @@ bool HasDefaultListener(const Config& config);
 // broker.listeners. One on a wildcard address that does not say where it is advertised gets the host of this node's
 // peer entry, if there is one.
 std::vector<Listener> NamedListeners(const Config& config);
+// Those, after the default listener if there is one.
+std::vector<Listener> AllListeners(const Config& config);
 
 }  // namespace chronik::config

@@ -451,8 +451,12 @@ Result<Config> Loader::Finish() {
   }
   RefuseUnknownVariables(options);
   RefuseUnknownKeys(options);
-  if (const std::string names = KafkaVariables(kafka_names_, inputs_.environment); !names.empty())
-    warnings_.push_back(ProblemText(names, "", "chronikd ignores Kafka's settings; chronik-launch translates them"));
+  if (const std::string names = KafkaVariables(kafka_names_, inputs_.environment); !names.empty()) {
+    (inputs_.allow_unknown_variables ? warnings_ : hazards_)
+        .push_back(ProblemText(names, "",
+                               "chronikd ignores Kafka's settings. Remove them, or let chronik-launch translate them; "
+                               "the image does that unless it gets a chronik.toml, or listeners in chronik's terms"));
+  }
   std::vector<Entry> entries;
   for (const OptionSpec& spec : options) {
     std::optional<Entry> entry = Resolve(spec, entries);

@@ -69,6 +69,8 @@ class Loader {
   Result<Config> Finish();
   // After Finish: one line for each input that was ignored.
   const std::vector<std::string>& warnings() const { return warnings_; }
+  // Likewise for those that a node must not start without (hazards.h).
+  const std::vector<std::string>& hazards() const { return hazards_; }
 
  private:
   struct FileValue {
@@ -106,6 +108,7 @@ class Loader {
   std::set<std::string> refused_instances_;  // sections
   std::vector<std::string> problems_;
   std::vector<std::string> warnings_;
+  std::vector<std::string> hazards_;
   bool documents_read_ = true;  // false: a file is missing or is no TOML or JSON, so that keys may seem absent
 };
 

@@ -23,8 +23,8 @@ at the start, the plugins' keys too: a change needs a restart.
 
 Every key has an environment variable: `CHRONIK_`, its section and its name, in upper case with underscores. Examples are
 `CHRONIK_BROKER_LISTEN` and `CHRONIK_PLUGINS_TRANSPORT_TLS`. The tables list flags and additional variables. A name of Apache
-Kafka's, such as `num.partitions`, is refused with the key to use instead. Settings that are valid but risky get a warning at the
-start and from `--check-config`.
+Kafka's, such as `num.partitions`, is refused with the key to use instead. So is a configuration that would ignore a protection or leave
+a [way in](security.md#ways-in) open: the start and `--check-config` exit with 78, and name the line to write.
 
 The scope says whose a setting is. `node`: its own. `copied`: `chronikctl cluster add` gives it to a new node, but nodes may
 differ. `cluster`: likewise, and health warns with `settings_differ` while nodes differ. Nodes compare checksums, into which no

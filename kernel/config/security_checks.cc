@@ -6,6 +6,7 @@
 #include "kernel/config/findings.h"
 #include "kernel/config/listeners.h"
 #include "kernel/config/security_options.h"
+#include "kernel/config/ways_in.h"
 
 namespace chronik::config {
 namespace {
@@ -37,19 +38,19 @@ bool AnonymousMayDoEverything(const Findings& found) {
   return !found.Get<bool>("security.authorization") || std::ranges::count(super_users, "User:ANONYMOUS") > 0;
 }
 
-void WarnOfOpenListener(Findings& found, const char* key, const Listener& listener) {
+bool SendsCredentials(const std::string& mechanism) { return !mechanism.starts_with("SCRAM-"); }
+
+void WarnOfOpenListener(Findings& found, const Listener& listener) {
   if (listener.listen.IsLoopback()) return;
+  const bool is_default = HasDefaultListener(found.config) && listener.name == kDefaultListenerName;
+  const char* const key = is_default ? "broker.listen" : "broker.listeners";
   const std::string where = listener.listen.ToString();
   if (listener.protocol == "sasl_plaintext") {
-    found.Add(key, "passwords, tokens and records cross the network to " + where + " in clear text; use sasl_ssl");
-  } else if (!listener.sasl() && listener.tls_client_auth != "required" && AnonymousMayDoEverything(found)) {
+    if (std::ranges::any_of(found.Get<StringList>("security.sasl_mechanisms"), SendsCredentials))
+      found.Add(key, "passwords, tokens and records cross the network to " + where + " in clear text; use sasl_ssl");
+  } else if (!RequiresLogin(listener) && AnonymousMayDoEverything(found)) {
     found.Add(key, "anybody who reaches " + where + " can read, write and delete every topic; see docs/security.md");
   }
-}
-
-bool IsExposed(const std::string& listen) {
-  const Result<HostPort> address = ParseHostPort(listen);
-  return address.ok() && !address->IsLoopback();
 }
 
 }  // namespace
@@ -58,7 +59,7 @@ std::vector<std::string> SecurityProblems(const Config& config) {
   Findings found{config};
   CheckNamedListeners(found);
   CheckLogins(found);
-  if (!found.Text("security.oauth.groups_claim").empty()) CheckNoSuperGroups(found);
+  if (ClientsMayHaveGroups(config)) CheckNoSuperGroups(found);
   for (const std::string& user : found.Get<StringList>("security.super_users")) {
     if (!user.contains(':')) {
       found.Add("security.super_users",
@@ -75,25 +76,17 @@ std::vector<std::string> SecurityProblems(const Config& config) {
 
 std::vector<std::string> SecurityWarnings(const Config& config) {
   Findings found{config};
-  if (HasDefaultListener(config))
-    WarnOfOpenListener(found, "broker.listen", {"", found.Get<HostPort>("broker.listen"), {}, "plaintext"});
-  const std::vector<Listener> listeners = NamedListeners(config);
-  for (const Listener& listener : listeners) WarnOfOpenListener(found, "broker.listeners", listener);
+  for (const Listener& listener : AllListeners(config)) WarnOfOpenListener(found, listener);
   if (!found.Get<bool>("security.authorization") && !found.Get<StringList>("security.super_users").empty())
     found.Add("security.super_users",
               "has no effect while security.authorization is false: everybody may do everything");
   if (!found.Get<bool>("security.authorization") && !found.Text("security.oauth.groups_claim").empty())
     found.Add("security.oauth.groups_claim", "no ACL of a group applies while security.authorization is false");
-  if (found.HasPlugin("authenticator")) CheckNoSuperGroups(found);  // only a warning: released configs stay valid
   if (found.Get<bool>("security.allow_everyone_if_no_acl_found")) {
     found.Add("security.allow_everyone_if_no_acl_found",
               found.Get<bool>("security.authorization")
                   ? "every client can change ACLs and users unless the cluster resource has an ACL"
                   : "has no effect while security.authorization is false");
-  }
-  if (std::ranges::none_of(listeners, &Listener::sasl)) {
-    if (!found.Text("security.oauth.jwks_url").empty()) found.Add("security.oauth.jwks_url", "no listener has SASL");
-    if (found.HasPlugin("authenticator")) found.Add("plugins.authenticator.plugin", "no listener has SASL");
   }
   if (found.Text("security.oauth.jwks_url").starts_with("http://"))
     found.Add("security.oauth.jwks_url", "without https, whoever can change this traffic can issue tokens");

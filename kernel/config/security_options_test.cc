@@ -78,6 +78,7 @@ TEST(SecurityOptions, MistakesAreRefusedWithTheirCause) {
            {"[security.oauth]\ngroups_claim = \"$.groups\"", "'$.groups' is not a claim's name"},
            {"[security.oauth]\ngroups_required = true", "needs security.oauth.groups_claim"},
            {"[security]\nsuper_users = [\"Group:ops\"]\noauth.groups_claim = \"g\"", "makes no member a super user"},
+           {"[security]\nsuper_users = [\"Group:ops\"]\n[plugins.authenticator]\nplugin = 'a'", "makes no member"},
            {"[plugins.authorizer]\nplugin = \"opa\"", "is never asked"}}) {
     const Result<Config> config = LoadSecured(toml);
     ASSERT_FALSE(config.ok()) << toml;
@@ -96,7 +97,9 @@ TEST(SecurityOptions, OnlyAnOpenListenerBeyondLoopbackIsWarnedOf) {
   EXPECT_THAT(WarningsOf(ListenerWith(tls + R"(name = "ssl")")), HasSubstr("anybody who reaches"));
   EXPECT_EQ(WarningsOf(ListenerWith(tls + R"(name = "ssl", tls_ca_file = "a")")), "{}");
   EXPECT_EQ(WarningsOf(ListenerWith(tls + R"(name = "sasl_ssl")")), "{}");
-  EXPECT_THAT(WarningsOf(ListenerWith(R"(name = "sasl_plaintext", listen = "10.0.0.1:1")")), HasSubstr("clear text"));
+  const std::string clear = ListenerWith(R"(name = "sasl_plaintext", listen = "10.0.0.1:1")");
+  EXPECT_THAT(WarningsOf(clear + "[security]\nsasl_mechanisms = ['PLAIN']"), HasSubstr("clear text"));
+  EXPECT_EQ(WarningsOf(clear + "[security]\nsasl_mechanisms = ['SCRAM-SHA-256']"), "{}");
 }
 
 }  // namespace

@@ -150,11 +150,9 @@ TEST(Warnings, NameRiskySettings) {
   const std::string cluster = "[security]\nauthorization = true\n[cluster]\nenabled = true\n" + kThreePeers;
   EXPECT_THAT(warnings(""), IsEmpty());
   EXPECT_THAT(warnings(cluster), IsEmpty());
-  EXPECT_THAT(warnings(kThreePeers), ElementsAre(HasSubstr("c.toml:2: cluster.peers.nodes: is ignored")));
-  EXPECT_THAT(warnings(cluster + "[plugins.transport]\ntls_cert_file = '/c'"), ElementsAre(HasSubstr("clear text")));
-  EXPECT_THAT(warnings(cluster + "[plugins.transport]\ntls = 'required'\ntls_cert_file = '/c'"), IsEmpty());
+  EXPECT_THAT(warnings("[cluster]\nenabled = false\n" + kThreePeers),
+              ElementsAre(HasSubstr("c.toml:4: cluster.peers.nodes: is ignored")));
   EXPECT_THAT(warnings(cluster + "[broker]\nlisten = '127.0.0.1:1'"), ElementsAre(HasSubstr("sent to a:9092")));
-  EXPECT_THAT(warnings("[broker]\ndata_dir = '~/d'"), ElementsAre(HasSubstr("'~' is not expanded")));
 }
 
 }  // namespace

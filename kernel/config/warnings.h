@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds settings that are valid but probably not what the operator meant. They cannot be errors, because a config that
-// a release started with must keep starting.
+// Finds settings that are valid but probably not what the operator meant. A warning must be harmless to ignore, or only
+// repeat a risk that the operator has chosen in writing. Anything else is one of the hazards (hazards.h).
 #pragma once
 
 #include <string>

@@ -2,6 +2,7 @@
 // chronikd.
 #include <chronik/abi.h>
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -79,7 +80,17 @@ void PrintFormats() {
             << "cluster versions    1 to " << chronik::metadata::kNewestClusterVersion << "\n";
 }
 
+int RefuseHazards(const chronik::main::Setup& setup) {
+  for (const std::string& hazard : setup.hazards) std::cerr << "chronikd: " << hazard << "\n";
+  return kExitConfig;
+}
+
+// Logs and the files of plugins hold names and records, so other users get no file of a node, whatever the umask.
+void KeepFilesFromOtherUsers() { ::umask(::umask(S_IRWXO) | S_IRWXO); }
+
 int Serve(chronik::main::Setup setup, bool prints_address) {
+  if (!setup.hazards.empty()) return RefuseHazards(setup);
+  KeepFilesFromOtherUsers();
   chronik::main::RaiseOpenFileLimit();
   if (prints_address) chronik::main::KeepLogsOffStandardOutput();
   if (const chronik::Status logging = chronik::main::StartLogging(setup.settings.log); !logging.ok())
@@ -146,6 +157,7 @@ int Run(int argc, char** argv) {
   if (!setup.ok()) return Refuse(setup.error(), kExitConfig);
   switch (command_line->action) {
     case CommandLine::Action::kCheckConfig:
+      if (!setup->hazards.empty()) return RefuseHazards(*setup);
       for (const std::string& warning : setup->warnings) std::cerr << "chronikd: warning: " << warning << "\n";
       if (const chronik::Status taken = chronik::main::CheckPlugins(*setup); !taken.ok())
         return Refuse(taken.error(), kExitConfig);

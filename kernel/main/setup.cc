@@ -3,6 +3,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <sstream>
 #include <system_error>
@@ -11,6 +12,7 @@
 
 #include "kernel/archive/options.h"
 #include "kernel/config/explain.h"
+#include "kernel/config/hazards.h"
 #include "kernel/config/loader.h"
 #include "kernel/config/option.h"
 #include "kernel/config/source.h"
@@ -172,6 +174,8 @@ Result<Setup> SetUp(const config::CommandLine& command_line, const config::Schem
     return Error{ErrorCode::kConfig, "plugins.snapshot_sink.plugin: --restore needs the sink that holds the archive"};
   std::vector<std::string> warnings = config::Warnings(*config);
   warnings.insert(warnings.end(), loader.warnings().begin(), loader.warnings().end());
+  std::vector<std::string> hazards = loader.hazards();
+  std::ranges::move(config::Hazards(*config), std::back_inserter(hazards));
   return Setup{schema,
                *std::move(config),
                std::move(settings),
@@ -182,6 +186,7 @@ Result<Setup> SetUp(const config::CommandLine& command_line, const config::Schem
                std::move(store_plugins),
                rules,
                std::move(warnings),
+               std::move(hazards),
                command_line.apply};
 }
 

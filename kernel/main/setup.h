@@ -27,6 +27,7 @@ struct Setup {
   std::vector<host::LoadedPluginPtr> store_plugins = {};  // by settings.stores
   host::LoadRules rules = {};                             // for a plugin that is loaded on demand
   std::vector<std::string> warnings = {};
+  std::vector<std::string> hazards = {};  // a node does not start with any
   std::optional<std::string> apply = {};  // see CommandLine
 };
 

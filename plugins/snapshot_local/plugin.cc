@@ -9,8 +9,8 @@ namespace {
 
 constexpr chr_option kOptions[] = {
     {"directory", "path", "", nullptr,
-     "Where the objects are kept; created if it is missing. Empty: the plugin's folder below broker.data_dir. Several "
-     "brokers may share one on a common mount.",
+     "Where the objects are kept; created if it is missing. A broker does not start without it. Several brokers may "
+     "share one on a common mount.",
      0},
     {"threads", "int", "4", "1..64", "Threads that read and write; each blocks on the disk.", 0},
     {"open_puts", "int", "64", "1..10000", "Objects that may be written at a time; each holds a file open.", 0},

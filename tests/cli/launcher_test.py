@@ -145,6 +145,9 @@ class Launcher(unittest.TestCase):
             self.assertIn("3600000", checked.stdout, checked.stderr)
         warned = run("chronikd", "--trust-environment", "--check-config", env={"KAFKA_CFG_LISTENERS": "x", "KAFKA_TOPIC": "y"})
         self.assertIn("warning: KAFKA_CFG_LISTENERS: chronikd ignores Kafka's settings", warned.stderr)
+        refused = run("chronikd", "--check-config", env={"KAFKA_LOG_RETENTION_HOURS": "-1"})
+        self.assertEqual(refused.returncode, 78)
+        self.assertIn("KAFKA_LOG_RETENTION_HOURS: chronikd ignores Kafka's settings", refused.stderr)
 
 
 if __name__ == "__main__":

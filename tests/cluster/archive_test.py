@@ -12,6 +12,7 @@ import random
 import shutil
 import signal
 import subprocess
+import tempfile
 import time
 import unittest
 
@@ -402,7 +403,9 @@ class OneNode(ClusterTest):
             self.assertEqual(access(node), before)
 
     def test_a_restore_needs_a_sink_that_holds_an_archive(self):
-        for config, expected in (("", "needs the sink"), ("[plugins.snapshot_sink]\nplugin = 'snapshot_local'\n", "no archive")):
+        empty = self.enterContext(tempfile.TemporaryDirectory())
+        sink = f"[plugins.snapshot_sink]\nplugin = 'snapshot_local'\ndirectory = '{empty}'\n"
+        for config, expected in (("", "needs the sink"), (sink, "no archive")):
             node = Chronikd(config=config)
             self.addCleanup(shutil.rmtree, node.root)
             code, message = self.refusal(node, "--restore")

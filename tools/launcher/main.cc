@@ -90,7 +90,7 @@ int Launch(Options options) {
   }
   for (const std::string& line : translation.Report()) Say(line);
   if (translation.refused()) return EX_CONFIG;
-  // The broker warns of Kafka's variables, which are translated by now.
+  // The broker refuses Kafka's variables, which are translated by now.
   for (const auto& [name, value] : inputs->environment) {
     if (name.starts_with("KAFKA_")) ::unsetenv(name.c_str());
   }
