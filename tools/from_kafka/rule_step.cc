@@ -99,6 +99,17 @@ bool HasWord(std::string name, std::initializer_list<std::string_view> words) {
                              [&](const std::string& word) { return std::ranges::count(words, word) != 0; });
 }
 
+// Kafka ignores such a setting too. But without a list of listeners, a plain one would open that nobody has asked for.
+void ReportUnusedProtocol(Draft& draft, const Setting& setting, bool tls) {
+  const std::string text = std::string("no listener of clients uses ") + (tls ? "TLS" : "SASL");
+  if (draft.settings.Find("listeners") == nullptr && draft.settings.Find("advertised.listeners") == nullptr &&
+      HasWord(setting.name, {"sasl", "ssl"})) {
+    draft.Refuse(&setting, "protects nothing, because " + text + "; name one in `listeners`, or remove the setting");
+  } else {
+    draft.Note(Outcome::kDiffers, &setting, "is not applied: " + text);
+  }
+}
+
 // An unknown setting stops the start if its name is about security, unless no listener has the protocol that it is
 // for. Its value is never printed, because it may be a secret.
 void ReportUnknown(Draft& draft, const Setting& setting) {
@@ -112,8 +123,7 @@ void ReportUnknown(Draft& draft, const Setting& setting) {
     draft.Refuse(&setting, std::string("is a security setting that chronik cannot honour") +
                                (sasl && !tls ? "; add users with `chronikctl user create`" : ""));
   } else if (sasl || tls) {
-    draft.Note(Outcome::kDiffers, &setting,
-               std::string("is not applied: no listener of clients uses ") + (tls ? "TLS" : "SASL"));
+    ReportUnusedProtocol(draft, setting, tls);
   } else {
     draft.Note(Outcome::kDiffers, &setting, "is not applied: chronik has no such setting");
   }

@@ -114,6 +114,8 @@ TEST(FromKafka, RefusesWhatWouldBeUnsafe) {
   const std::string tls = "listeners=SSL://:1\nssl.keystore.location=/k\nssl.keystore.password=hunter2\n";
   const Variables cases = {
       {"listeners=SASL_PLAINTEXT://:1", "GSSAPI"},
+      {"sasl.enabled.mechanisms=PLAIN", "no listener of clients uses SASL"},
+      {"ssl.keystore.password=hunter2", "no listener of clients uses TLS"},
       {"listeners=OUT://:1", "lacks the listener OUT"},
       {"listeners=SSL://:1", "needs ssl.keystore.location"},
       {sasl + "listener.name.sasl_plaintext.plain.sasl.jaas.config=x required user_a=\"hunter2\";", "user create"},
