@@ -18,6 +18,7 @@ import yaml
 from kubernetes_parts import GATEWAY, GATEWAY6, ApiServer, ClusterDns, Deletion, LoadBalancer, Pod, run
 
 import dns_server
+import stranger
 from chronik_process import BUILD, wait_until
 from peer_programs import SOURCE, program
 from registries import Etcd
@@ -73,10 +74,10 @@ class Chart(unittest.TestCase):
     def setUp(self):
         self.volumes = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
-    def test_unknown_values_draw_a_warning_and_wrong_ones_fail(self):
-        self.assertNotIn("chronik/warning", render()["ConfigMap"][0]["metadata"]["annotations"])
-        warned = render("--set", "replicaCount=5,security.tls=true,podLabels.any=x")["ConfigMap"][0]["metadata"]
-        self.assertEqual(warned["annotations"]["chronik/warning"], "unknown values: replicaCount, security.tls")
+    def test_unknown_values_and_wrong_ones_fail(self):
+        self.assertRaisesRegex(AssertionError, r"no such values: replicaCount, security.tls\. ", render,
+                               "--set", "replicaCount=5,security.tls=true,podLabels.any=x")
+        render("--set", "replicaCount=5", "--set", "replicaCount=null")
         for value, message in (("ipFamily=6", "IPv4 or IPv6, not 6"), ("external.addresses={a:1}", "1 addresses for 3"),
                                ("external.addresses={a:1,a:1,b:1}", "another address"),
                                ("external.addresses={a:1,b:1,c:1}", "needs a certificate"),
@@ -89,8 +90,7 @@ class Chart(unittest.TestCase):
         for values in recorded:
             new = set(yaml.safe_load((CHART / "values.yaml").read_text())) - set(yaml.safe_load(values.read_text()))
             objects = render("--values", values, *(f"--set={key}=null" for key in new))
-            self.assertEqual(objects["StatefulSet"], render()["StatefulSet"], values)
-            self.assertNotIn("chronik/warning", objects["ConfigMap"][0]["metadata"]["annotations"], values)
+            self.assertEqual(objects["StatefulSet"], render("--set=http.tls=false")["StatefulSet"], values)
 
     def test_a_copy_of_the_folder_is_complete(self):
         self.assertEqual([path for path in CHART.rglob("*") if path.is_symlink()], [])
@@ -157,11 +157,18 @@ class Chart(unittest.TestCase):
             pods[0].execute("chronikctl", "user", "create", "admin", "--password-stdin", input="pass\n")
             settings = {"security.protocol": "SASL_SSL", "ssl.ca.location": pods[0].volumes["tls"] / "ca.crt",
                         "sasl.mechanism": "SCRAM-SHA-512", "sasl.username": "admin", "sasl.password": "pass"}
-            kcat = ["kcat", "-b", f"{pods[0].name}.r-chronik-nodes.queues.svc.cluster.local:9093", "-t", "t",
+            kcat = ["kcat", "-b", f"{pods[0].name}.r-chronik-nodes.queues.svc.cluster.local:9093", "-t", stranger.TOPIC,
                     *(f"-X{key}={value}" for key, value in settings.items())]
-            run(*kcat, "-P", input="kept\n")
-            self.assertEqual(run(*kcat, "-C", "-e", "-q"), "kept\n")
+            run(*kcat, "-P", input=stranger.RECORD)
+            self.assertEqual(run(*kcat, "-C", "-e", "-q"), stranger.RECORD + "\n")
+            for pod in pods:
+                self.assertEqual(stranger.leaks(pod.address), set())
+            self.check_scrape(pods[1], render("--set=monitoring.podMonitor=true")["PodMonitor"][0]["spec"]["podMetricsEndpoints"][0])
             self.assertNotIn("can join the cluster", (pods[0].root / "log").read_text())
+
+    def test_the_port_between_nodes_is_open_if_the_values_say_so(self):
+        with self.pods(self.volumes, 210, "--set", "replicas=1,security.nodeTls=off") as [pod]:
+            self.assertIn("can join the cluster", (pod.root / "log").read_text())
 
     def test_one_pod_grows_into_three(self):
         with self.pods(self.volumes, 30, *OPEN, "--set", "replicas=1") as pods:

@@ -119,9 +119,12 @@ class Upgrade(unittest.TestCase):
             with self.subTest(release):
                 self.install(release=release)
                 before = self.secrets()
-                self.assertEqual(set(before), {"chronik-tls", "chronik-cluster"})
+                self.upgrade("replicas=3")
+                self.assertLessEqual(before.items(), (before := self.secrets()).items())
+                self.assertEqual(set(before), {"chronik-tls", "chronik-cluster", "chronik-http"})
                 for prefix in ("chronik", "other"):
-                    self.upgrade(f"security.tlsSecret={prefix}-tls,security.clusterSecret={prefix}-cluster")
+                    self.upgrade(f"security.tlsSecret={prefix}-tls,security.clusterSecret={prefix}-cluster,"
+                                 f"http.authSecret={prefix}-http")
                     self.assertTrue(self.secrets() == before, prefix)
                 self.call("helm", "uninstall", "chronik")
                 self.call("helm", "install", "chronik", CHART, "--set=image.repository=r")
@@ -278,20 +281,11 @@ class Upgrade(unittest.TestCase):
         self.assertNotIn("disk2", self.mounted(0)["chronik.toml"])
         self.assertLess(claims.items(), self.uids("persistentvolumeclaims").items())
 
-    def test_a_fraction_is_refused_as_the_tag_only_if_it_has_lost_a_zero(self) -> None:
-        self.install("image.tag=0.10")
-        upgrade = ("helm", "upgrade", "chronik", CHART, "--reuse-values")
-        self.assertRaisesRegex(AssertionError, "in quotes", self.call, *upgrade, "--set-json=image.tag=0.10")
-        self.assertIn("WARNING: image.tag is the number 0.11", self.call(*upgrade, "--set-json=image.tag=0.11"))
-
-    def test_a_node_is_scaled_away_before_its_probe_has_failed(self) -> None:
+    def test_a_ready_pod_is_not_scaled_away(self) -> None:
         self.install("replicas=4")
         self.report(3)
         self.refused("replicas=2", "chronik-2, which is ready")
-        self.report(0, False)
         self.refused("replicas=3", "chronik-3, which is ready")
-        self.report(0)
-        self.assertIn("WARNING: pod chronik-3 was still ready", self.upgrade("replicas=3"))
 
     def test_a_terminating_pod_is_noticed_while_it_is_ready(self) -> None:
         self.install()

@@ -18,7 +18,7 @@ from peer_programs import program
 TYPES = yaml.safe_load((CHART / "files/known-values.yaml").read_text())
 # Turns on the templates that read the other values, and names the Secrets, which would be random.
 BASE = {"external": {"addresses": ["a:1", "b:1", "c:1"]}, "security": {"tlsSecret": "t", "clusterSecret": "c"},
-        "apply": {"file": "#"}, "chronikctl": {"passwordSecret": "p"},
+        "apply": {"file": "#"}, "chronikctl": {"passwordSecret": "p"}, "http": {"authSecret": "h"},
         "restore": {"enabled": True}, "monitoring": {"podMonitor": True}, "certManager": {"issuerRef": {"name": "i"}}}
 
 
@@ -86,9 +86,9 @@ class Values(unittest.TestCase):
         self.assertEqual(bare, quoted)
         self.assertEqual(re.findall(r'"\w+": 20261231|e\+07', json.dumps(bare)), [])
 
-    def test_a_fraction_as_the_tag_draws_a_warning(self) -> None:
-        self.assertRegex(json.dumps(render({"image.tag": 0.4})), r'image.tag is the number 0.4.*"image": "[^"]*:0.4"')
-        self.assertNotIn("warning", json.dumps(render({"image.tag": "0.4"})))
+    def test_a_fraction_as_the_tag_needs_quotes(self) -> None:
+        self.assertRaisesRegex(AssertionError, "image.tag must be in quotes", render, {"image.tag": 0.4})
+        self.assertIn(':0.40"', json.dumps(render({"image.tag": "0.40"})))
 
     def test_each_value_refuses_another_type(self) -> None:
         for path, kind in places():

@@ -66,7 +66,7 @@ class ApiServer(Server):
 
     def secrets(self):
         return [json.loads(self.ask(f"/api/v1/namespaces/queues/secrets/plain-chronik-{name}"))["data"]
-                for name in ("cluster", "tls")]
+                for name in ("cluster", "tls", "http")]
 
     def ready(self):
         with contextlib.suppress(OSError):

@@ -50,8 +50,8 @@ certManager:
 # Port 9644: the probes, the metrics and the status page.
 http:
   # HTTPS, with the certificate of port 9093.
-  tls: false
-  # A kubernetes.io/basic-auth Secret, which all but the probes then need.
+  tls: true
+  # Names a kubernetes.io/basic-auth Secret, which all but the probes need. Empty: the chart makes NAME-http.
   authSecret: ""
 
 # Objects of the Prometheus operator.
@@ -91,7 +91,7 @@ security:
   # service and the pods, *.NAME-nodes.NAMESPACE.svc.DOMAIN. Empty: the chart makes an authority and a certificate.
   tlsSecret: ""
   # Names a Secret whose key `secret` holds the random text that admits nodes. Empty: the chart makes one.
-  # Name both Secrets if you deploy with `helm template`, as Argo CD does: it would make new ones each time.
+  # With `helm template`, as in Argo CD, name both Secrets and `http.authSecret`: it would make new ones each time.
   # You may name the chart's own, NAME-tls and NAME-cluster. Like the volumes, they outlive the release.
   clusterSecret: ""
   # The `tls` mode between nodes. To secure a running cluster, go through accept and prefer to required.

@@ -1,4 +1,4 @@
-# The type of each value, for templates/_values.tpl. Any other key draws a warning.
+# The type of each value, for templates/_values.tpl. Any other key is an error.
 # [TYPE] is a list, and "*" stands for all other keys of a map. Kubernetes checks the values of type `any`.
 # A `string` that is false or 0 counts as not set; a `text` takes them literally.
 image: {repository: string, tag: tag, pullPolicy: string}

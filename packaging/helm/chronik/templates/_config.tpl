@@ -13,10 +13,10 @@ chronik.toml: |
   {{- if .Values.security.authorization }}
   super_users = {{ toJson .Values.security.superUsers }}
   {{- end }}
-  {{- if ne .Values.security.nodeTls "off" }}
 
   [plugins.transport]
   tls = {{ quote .Values.security.nodeTls }}
+  {{- if ne .Values.security.nodeTls "off" }}
   secret_file = "/etc/chronik-cluster/secret"
   {{- end }}
 

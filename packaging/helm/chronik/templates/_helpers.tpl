@@ -48,6 +48,10 @@ securityContext:
 {{- .Values.security.tlsSecret | default (printf "%s-%s" (include "chronik.name" .) (empty (.Values.certManager).issuerRef | ternary "tls" "issued")) -}}
 {{- end -}}
 
+{{- define "chronik.httpSecret" -}}
+{{- (.Values.http).authSecret | default (printf "%s-http" (include "chronik.name" .)) -}}
+{{- end -}}
+
 {{/* The names that the certificate covers inside Kubernetes, as JSON. */}}
 {{- define "chronik.hosts" -}}
 {{- $name := include "chronik.name" . }}

@@ -104,11 +104,9 @@ spec:
 - {name: CHRONIK_PLUGINS_METRICS_EXPORTER_TLS_CERT_FILE, value: /etc/chronik-tls/tls.crt}
 - {name: CHRONIK_PLUGINS_METRICS_EXPORTER_TLS_KEY_FILE, value: /etc/chronik-tls/tls.key}
 {{- end }}
-{{- with (.Values.http).authSecret }}
 - {name: CHRONIK_PLUGINS_METRICS_EXPORTER_PASSWORD_FILE, value: /etc/chronik-http/password}
 - name: CHRONIK_PLUGINS_METRICS_EXPORTER_USERNAME
-  valueFrom: {secretKeyRef: {name: {{ quote . }}, key: username}}
-{{- end }}
+  valueFrom: {secretKeyRef: {name: {{ include "chronik.httpSecret" . | quote }}, key: username}}
 {{- with (.Values.chronikctl).passwordSecret }}
 - {name: CHRONIKCTL_PROFILE, value: pod}
 - name: CHRONIKCTL_PASSWORD
@@ -157,9 +155,7 @@ spec:
 {{- if (.Values.external).addresses }}
 - {name: chronik-external-tls, mountPath: /etc/chronik-external-tls, readOnly: true}
 {{- end }}
-{{- if (.Values.http).authSecret }}
 - {name: chronik-http, mountPath: /etc/chronik-http, readOnly: true}
-{{- end }}
 {{- if .Values.rackLabel }}
 - {name: chronik-rack, mountPath: /etc/chronik-rack, readOnly: true}
 {{- end }}
@@ -181,10 +177,8 @@ spec:
 - name: chronik-external-tls
   secret: {secretName: {{ .Values.external.tlsSecret | default (include "chronik.tlsSecret" .) | quote }}}
 {{- end }}
-{{- with (.Values.http).authSecret }}
 - name: chronik-http
-  secret: {secretName: {{ quote . }}}
-{{- end }}
+  secret: {secretName: {{ include "chronik.httpSecret" . | quote }}}
 {{- if .Values.rackLabel }}
 - {name: chronik-rack, emptyDir: {}}
 - name: chronik-account

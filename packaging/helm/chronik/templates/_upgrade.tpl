@@ -98,34 +98,14 @@ marked as kept. The installed one names its predecessors, so Helm's account need
 {{- end }}
 {{- end -}}
 
-{{/*
-A pod counts as ready for some seconds after its node is decommissioned, so the chart cannot tell it from a member. Its removal draws only
-this warning if it is the only one, and the other pods are ready and a majority.
-*/}}
-{{- define "chronik.scaleWarning" -}}
-{{- $replicas := .Values.replicas }}
-{{- $pods := include "chronik.livePods" . | fromJson }}
-{{- $ready := list }}
-{{- range $ordinal, $pod := $pods }}
-  {{- if eq $pod.state "ready" }}{{ $ready = append $ready (atoi $ordinal) }}{{ end }}
-{{- end }}
-{{- $removed := $ready }}
-{{- range until $replicas }}{{ $removed = without $removed . }}{{ end }}
-{{- if and (ge $replicas 2) (eq (len $removed) 1) (eq (len $ready) (add1 $replicas)) -}}
-pod {{ include "chronik.name" . }}-{{ first $removed }} was still ready when this upgrade removed it. If `chronikctl cluster members` lists
-node {{ first $removed | add1 }}, raise replicas again, and decommission the node first. Its volume is kept.
-{{- end }}
-{{- end -}}
-
 {{/* A decommissioned node runs, but fails its readiness probe. Scaling to 0 only pauses the cluster. */}}
 {{- define "chronik.checkScale" -}}
 {{- $name := include "chronik.name" .root }}
 {{- $replicas := .root.Values.replicas }}
 {{- $before := (.installed.spec).replicas | default (len .pods) | int }}
-{{- $warns := include "chronik.scaleWarning" .root }}
 {{- range untilStep $replicas $before 1 }}
   {{- $pod := get $.pods (toString .) | default (dict "state" "missing") }}
-  {{- if and $replicas (ne $pod.state "not serving") (not (and $warns (eq $pod.state "ready"))) }}
+  {{- if and $replicas (ne $pod.state "not serving") }}
     {{- include "chronik.failUnlessForced" (list $.root (printf "replicas=%d would remove pod %s-%d, which is %s and may still be a member. Run `chronikctl cluster decommission %d --wait`, and wait until the pod runs without being ready." $replicas $name . $pod.state (add1 .))) }}
   {{- end }}
 {{- end }}

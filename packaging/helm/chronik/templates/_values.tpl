@@ -1,17 +1,14 @@
 {{/*
-Converts .Values in place to the types of files/known-values.yaml, or fails, and lists the unknown keys.
-Pipelines pass "false", which a template takes for true, and Helm prints the number 20261231 as 2.0261231e+07.
+Converts .Values in place to the types of files/known-values.yaml, or fails. Pipelines pass "false", which a template takes for true, and
+Helm prints the number 20261231 as 2.0261231e+07. Every template begins with this, because Helm promises no order among them.
 */}}
-{{- define "chronik.unknownValues" -}}
+{{- define "chronik.readValues" -}}
 {{- $unknown := dict }}
 {{- $types := .Files.Get "files/known-values.yaml" | fromYaml }}
-{{- include "chronik.convert" (dict "value" .Values "type" $types "path" "" "unknown" $unknown "root" .) }}
-{{- keys $unknown | sortAlpha | join ", " }}
-{{- end -}}
-
-{{/* Every template begins with this, because Helm promises no order among them. */}}
-{{- define "chronik.readValues" -}}
-{{- $_ := include "chronik.unknownValues" . }}
+{{- include "chronik.convert" (dict "value" .Values "type" $types "path" "" "unknown" $unknown) }}
+{{- with keys $unknown | sortAlpha }}
+  {{- fail (printf "this chart has no such values: %s. Correct them, or remove one with --set %s=null" (join ", " .) (first .)) }}
+{{- end }}
 {{- range $path, $value := dict "replicas" .Values.replicas "security.authorization" (.Values.security).authorization }}
   {{- if has (toJson $value) (list "null" "\"\"") }}{{ fail (printf "%s needs a value, not %s" $path (toJson $value)) }}{{ end }}
 {{- end }}
@@ -32,7 +29,7 @@ Pipelines pass "false", which a template takes for true, and Helm prints the num
 {{- else if kindIs "slice" .type }}
   {{- $items := list }}
   {{- range $index, $value := .value }}
-    {{- $item := dict "value" $value "type" (first $.type) "path" (printf "%s[%d]" $.path $index) "unknown" $.unknown "root" $.root }}
+    {{- $item := dict "value" $value "type" (first $.type) "path" (printf "%s[%d]" $.path $index) "unknown" $.unknown }}
     {{- include "chronik.convert" $item }}
     {{- $items = append $items $item.value }}
   {{- end }}
@@ -41,11 +38,11 @@ Pipelines pass "false", which a template takes for true, and Helm prints the num
   {{- range $key, $value := .value }}
     {{- $path := printf "%s.%s" $.path $key | trimPrefix "." }}
     {{- with get $.type $key | default (get $.type "*") }}
-      {{- $item := dict "value" $value "type" . "path" $path "unknown" $.unknown "root" $.root }}
+      {{- $item := dict "value" $value "type" . "path" $path "unknown" $.unknown }}
       {{- include "chronik.convert" $item }}
       {{- $_ := set $.value $key $item.value }}
     {{- else }}
-      {{- $_ := set $.unknown $path true }}
+      {{- if ne (toJson $value) "null" }}{{ $_ := set $.unknown $path true }}{{ end }}
     {{- end }}
   {{- end }}
 {{- end }}
@@ -76,20 +73,7 @@ Pipelines pass "false", which a template takes for true, and Helm prints the num
 {{- if .value }}{{ include "chronik.convert.text" . }}{{ end }}
 {{- end -}}
 
-{{/* YAML reads 1.10 as 1.1. The installed tag may prove that a fraction has lost its zeros; otherwise it draws a warning. */}}
 {{- define "chronik.convert.tag" -}}
-{{- $shortened := "" }}
-{{- if and (kindIs "float64" .value) (contains "." (toJson .value)) }}
-  {{- $installed := lookup "apps/v1" "StatefulSet" .root.Release.Namespace (include "chronik.name" .root) }}
-  {{- range ((($installed.spec).template).spec).containers }}
-    {{- if eq .name "chronik" }}{{ $shortened = regexFind (printf ":%s0+$" (toJson $.value | regexQuoteMeta)) .image }}{{ end }}
-  {{- end }}
-  {{- with $shortened }}in quotes, because the release runs {{ trimPrefix ":" . }}{{ end }}
+{{- if and (kindIs "float64" .value) (contains "." (toJson .value)) }}in quotes, because YAML reads 1.10 as 1.1
 {{- else }}{{ include "chronik.convert.string" . }}{{ end }}
-{{- end -}}
-
-{{- define "chronik.tagWarning" -}}
-{{- if and .Values.image.tag (kindIs "float64" .Values.image.tag) -}}
-image.tag is the number {{ toJson .Values.image.tag }}. Put it in quotes, because YAML reads 1.10 as 1.1.
-{{- end }}
 {{- end -}}

@@ -20,12 +20,6 @@ metadata:
     helm.sh/resource-policy: keep
     chronik/earlier: {{ join " " $kept | quote }}
     {{- end }}
-    {{- with include "chronik.unknownValues" . }}
-    chronik/warning: {{ printf "unknown values: %s" . | quote }}
-    {{- end }}
-    {{- with include "chronik.tagWarning" . }}
-    chronik/tag-warning: {{ quote . }}
-    {{- end }}
 data: {{- include "chronik.files" (list . .Values.replicas) | nindent 2 }}
 
 {{- range $name, $found := $earlier }}

@@ -19,7 +19,7 @@ spec:
         serverName: {{ include "chronik.name" . }}.{{ .Release.Namespace }}.svc
         ca: {secret: {name: {{ include "chronik.tlsSecret" . | quote }}, key: ca.crt}}
       {{- end }}
-      {{- with (.Values.http).authSecret }}
+      {{- with include "chronik.httpSecret" . }}
       basicAuth:
         username: {name: {{ quote . }}, key: username}
         password: {name: {{ quote . }}, key: password}
