@@ -68,11 +68,11 @@ class Profiles(CtlTest):
             with mock.patch.dict(ENVIRONMENT, CHRONIKCTL_PROFILE="p"):
                 self.warned("may not be in the cluster of profile 'p'", "--client-config", login)
 
-    def test_a_profile_with_only_a_login_means_the_local_broker(self):
+    def test_a_profile_with_only_a_login_does_not_mean_the_local_broker(self):
         self.file.write_text(LOGIN + "metadata.recovery.rebootstrap.trigger.ms=1000\n")
-        self.warned("names no cluster", "--profile", "p")
+        self.refused("names no cluster", "--profile", "p")
         with mock.patch.dict(ENVIRONMENT, CHRONIKCTL_PROFILE="p"):
-            self.warned("names no cluster")
+            self.refused("names no cluster")
             self.ok("--client-config", self.file, "user", "list")
         self.refused("must not be empty", "--profile", "p", "--bootstrap", "")
 
@@ -84,7 +84,7 @@ class Profiles(CtlTest):
             if {named, empty} != {"--profile", "--client-config"}:  # they exclude each other
                 self.ok(named, options[named], empty, "", "topic", "list")
         with mock.patch.dict(ENVIRONMENT, CHRONIKCTL_PROFILE="p"):
-            self.assertIn("CHRONIKCTL_PROFILE=p applies", self.ok("--bootstrap", "", "topic", "list").err)
+            self.refused("must not be empty", "--bootstrap", "")
         self.assertIn("must not be empty", ctl("--bootstrap", self.local.address, "--data-dir", "", "log", "verify").err)
 
     def test_spellings_of_a_password(self):

@@ -158,7 +158,7 @@ class Spelling(RecordsTest):
             self.fails(2, f"for a time, write @{NOON_MS}", *command, NOON_MS)
             self.fails(2, "'soon' is not beginning", *command, "soon")
         self.assertEqual(self.do("consume", "t", "--last", 2, "--until", 3, "-f", "%o").out, "12")
-        self.fails(0, "for a time, write @", "group", "reset-offsets", "g", "--topic", "t", "--to", NOON_MS // 1000)
+        self.fails(2, "for a time, write @", "group", "reset-offsets", "g", "--topic", "t", "--to", NOON_MS // 1000)
 
     def test_configs_take_units(self):
         declared = self.node.root / "cluster.toml"

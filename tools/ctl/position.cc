@@ -79,8 +79,7 @@ void CheckOffsetIsNoTime(const std::string& option, int64_t offset, const std::m
   if (ends.empty() || std::ranges::any_of(ends, [offset](const auto& end) { return offset <= end.second; })) return;
   const std::string number = std::to_string(offset);
   const std::string text = option + " " + number + " is an offset beyond the end; for a time, write @" + number;
-  if (IsRecentEpochSeconds(offset / 1000)) throw Failure(kUsage, text);
-  if (IsRecentEpochSeconds(offset)) Warn(text);
+  if (IsRecentEpochSeconds(offset) || IsRecentEpochSeconds(offset / 1000)) throw Failure(kUsage, text);
 }
 
 std::map<TopicPartition, int64_t> ResolvePosition(const KafkaCluster& cluster,

@@ -27,8 +27,7 @@ struct Position {
 
 // Takes the forms of kPositionHelp. Failure(kUsage) names `option`.
 Position ParsePosition(const std::string& option, const std::string& where);
-// Failure(kUsage) if the offset is beyond all `ends` and looks like a time in milliseconds. Warns if it looks like one
-// in seconds, because a script may mean the end by such a number.
+// Failure(kUsage) if the offset is beyond all `ends` and looks like a time, in seconds or milliseconds.
 void CheckOffsetIsNoTime(const std::string& option, int64_t offset, const std::map<TopicPartition, int64_t>& ends);
 
 // The offset that `where` means in each partition. A time after the last record means the end. Failure(kNotReachable)

@@ -89,12 +89,12 @@ void CheckFallback(const Globals& globals, const client::ClientConfig& client, c
   if (!client.servers_mistake.empty()) throw Failure(kUsage, client.servers_mistake);
   if (profile.empty()) return;
   if (file.empty()) {
-    const std::string problem =
+    throw Failure(
+        kUsage,
         ProfilePath(profile) +
-        " names no cluster; add bootstrap.servers=HOST:PORT, or bootstrap.servers=local for this machine's broker";
-    if (!client.names_protocol) throw Failure(kUsage, problem);  // it is no login for that broker either
-    Warn("using this machine's broker, because " + problem);
-  } else if (IsOfAnotherCluster(globals, profile)) {
+            " names no cluster; add bootstrap.servers=HOST:PORT, or bootstrap.servers=local for this machine's broker");
+  }
+  if (IsOfAnotherCluster(globals, profile)) {
     throw Failure(kUsage, file + " has no bootstrap.servers, and replaces CHRONIKCTL_PROFILE=" + profile +
                               ", which names another cluster; add --bootstrap or --data-dir");
   }
@@ -112,12 +112,11 @@ client::ClientConfig ChooseClientConfig(const Globals& globals, const std::strin
       throw Failure(kUsage,
                     "--profile " + profile + " names another cluster than the broker at " + AdminAddress(globals));
   } else if (globals.bootstrap.empty()) {
-    for (const std::string& option : globals.empty_options) {
-      // An unset variable in a script must not lead to this machine's broker.
-      if (client.bootstrap_servers.empty())
-        throw Failure(kUsage, option + " must not be empty, unless another option or a profile names the broker");
-      if (file.empty() && profile.empty()) Warn(option + " is empty, so CHRONIKCTL_PROFILE=" + name + " applies");
-    }
+    // An unset variable in a script must lead neither to this machine's broker nor to the shell's profile.
+    const bool named_by_option = !client.bootstrap_servers.empty() && !(file.empty() && profile.empty());
+    if (!globals.empty_options.empty() && !named_by_option)
+      throw Failure(kUsage,
+                    *globals.empty_options.begin() + " must not be empty, unless another option names the broker");
     if (client.bootstrap_servers.empty()) CheckFallback(globals, client, file, name);
   }
   if (client.bootstrap_servers == kLocalServers) client.bootstrap_servers.clear();
