@@ -9,5 +9,5 @@ install(DIRECTORY chronik DESTINATION include COMPONENT sdk PATTERN README.md EX
 install(FILES ABI.md CHANGES.md DESTINATION share/chronik-sdk COMPONENT sdk)
 
 # What each released minor version promised: compiled, so that a header that breaks a promise breaks the build.
-add_library(chronik_frozen OBJECT frozen/1_0.c frozen/1_1.c frozen/1_2.c frozen/1_3.c)
+add_library(chronik_frozen OBJECT frozen/1_0.c frozen/1_1.c frozen/1_2.c frozen/1_3.c frozen/1_4.c)
 target_link_libraries(chronik_frozen PRIVATE chronik_interfaces)

@@ -73,7 +73,7 @@ TEST_F(MinorVersions, WhatWasBuiltForAReleaseLoadsForEver) {
   const char* source = std::getenv("CHRONIK_SOURCE");
   ASSERT_NE(source, nullptr) << "ctest sets it to the source tree";
   size_t loaded = 0;
-  for (const char* version : {"1_0", "1_1", "1_2", "1_3"}) {
+  for (const char* version : {"1_0", "1_1", "1_2", "1_3", "1_4"}) {
     const fs::path kept = fs::path(source) / "tests/fixtures/frozen" / version;
     std::ifstream sums(kept / "SHA256SUMS");
     for (std::string sum, file; sums >> sum >> file; ++loaded) {
@@ -98,7 +98,7 @@ TEST_F(MinorVersions, WhatWasBuiltForAReleaseLoadsForEver) {
       }
     }
   }
-  EXPECT_EQ(loaded, 12u);
+  EXPECT_EQ(loaded, 16u);
 }
 
 }  // namespace

@@ -18,12 +18,14 @@ if(CHRONIK_TESTS AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND NOT CHRONIK_SA
   endfunction()
   _frozen_conformance(1_0 log-store 1_0/store_c --option compact_bytes=256KiB)
   set(files ${CMAKE_CURRENT_SOURCE_DIR}/auth_file/test)
-  foreach(abi IN ITEMS 1_1 1_2 1_3)
+  foreach(abi IN ITEMS 1_1 1_2 1_3 1_4)
     _frozen_conformance(${abi} log-store ${abi}/store_c --option compact_bytes=256KiB)
     _frozen_conformance(${abi}_authenticator authenticator ${abi}/auth_file
       --option password_file=${files}/passwords.txt --user alice --password not-a-real-password)
     _frozen_conformance(${abi}_authorizer authorizer ${abi}/auth_file
       --option rules_file=${files}/rules.txt --principal User:alice --readable-topic orders)
   endforeach()
-  _frozen_conformance(1_3_validator validator 1_3/validator_header --argument trace-id)
+  foreach(abi IN ITEMS 1_3 1_4)
+    _frozen_conformance(${abi}_validator validator ${abi}/validator_header --argument trace-id)
+  endforeach()
 endif()

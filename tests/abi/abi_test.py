@@ -22,7 +22,7 @@ sys.path.insert(0, str(FROZEN))
 import freeze  # noqa: E402
 
 STRICT = ["-Wall", "-Wextra", "-pedantic", "-Werror", "-fsyntax-only"]
-RELEASED = ("1_0", "1_1", "1_2", "1_3")
+RELEASED = ("1_0", "1_1", "1_2", "1_3", "1_4")
 NEXT_MINOR = str(len(RELEASED))
 HAVE_ABIDIFF = shutil.which("abidiff") is not None
 
@@ -150,6 +150,12 @@ class Forbidden(Gates):
                              ("validator.h", "validate"), ("topic_policy.h", "check")):
             with self.subTest(slot):
                 self.expect_noticed(self.changed(header, f"(*{slot})(", f"(*{slot})(int first, "), versions=["1_3"])
+
+    def test_a_slot_of_1_4_changes(self):
+        for header, slot in (("log_store.h", "dropped"), ("link_source.h", "group_config"), ("validator.h", "prepare"),
+                             ("client_metrics.h", "deliver_many")):
+            with self.subTest(slot):
+                self.expect_noticed(self.changed(header, f"(*{slot})(", f"(*{slot})(int first, "), versions=["1_4"])
 
 
 class Allowed(Gates):

@@ -369,7 +369,7 @@ class OneNode(ClusterTest):
 
     @needs_frozen
     def test_plugins_of_earlier_abis_serve_as_any_store(self):
-        for abi in ("1_0", "1_1", "1_2", "1_3"):
+        for abi in ("1_0", "1_1", "1_2", "1_3", "1_4"):
             node = Chronikd(env={"CHRONIK_PLUGINS_LOG_STORE_PLUGIN": "store_c"})
             with self.subTest(abi), give_stores(node, FROZEN / abi / "store_c.so", a="fast", vendor="trial"):
                 if abi in ("1_0", "1_1"):  # later examples compact
