@@ -176,8 +176,8 @@ class Tools(unittest.TestCase):
             wait_until(lambda: "moves-0 is completed" in says(verify), 30, "the replica has moved")
             self.assertIn("Replicas: 3,2\t", says("TopicCommand --describe --topic moves"))
             self.assertNotIn("throttled", says("ConfigCommand --describe --broker 2"))
-            self.assertRegex(says("FeatureCommand describe"), r"cluster.version.*FinalizedVersionLevel: 5")
-            self.assertIn("cluster.version was upgraded to 5", says("FeatureCommand upgrade --feature cluster.version=5"))
+            self.assertRegex(says("FeatureCommand describe"), r"cluster.version.*FinalizedVersionLevel: 6")
+            self.assertIn("cluster.version was upgraded to 6", says("FeatureCommand upgrade --feature cluster.version=6"))
 
 
 @unittest.skipUnless(interop_test.Java.needs.exists(), "not installed: tests/peers/install_java_clients.sh")

@@ -132,9 +132,9 @@ class Upgrade(ClusterTest):
             self.roll(cluster, self.install_old, (3, 1, 2))
             self.roll(cluster, self.install_new, (2, 3, 1))
             self.assertEqual(update_features(two, 2), 0)
-            self.assertIn("cluster version 5", self.run_ctl(one, "cluster", "upgrade", "finalize"))
+            self.assertIn("cluster version 6", self.run_ctl(one, "cluster", "upgrade", "finalize"))
             for node in cluster.nodes.values():
-                wait_until(lambda node=node: json.loads((node.data_dir / "identity.json").read_text())["version"] == 5, 30,
+                wait_until(lambda node=node: json.loads((node.data_dir / "identity.json").read_text())["version"] == 6, 30,
                            "the version is stored")
             self.check_refuses(one)
             self.check_written(addresses, writers)
@@ -159,7 +159,7 @@ class WithCeiling(Upgrade):
             self.install_old(node)
             node.launch()
             self.assertEqual(node.process.wait(deadline_for(30)), NEEDS_OPERATOR)
-            self.assertIn("the cluster runs cluster version 5", node.log)
+            self.assertIn("the cluster runs cluster version 6", node.log)
 
 
 class WithRelease(Upgrade):
@@ -234,7 +234,7 @@ class WithRelease(Upgrade):
             for programs in (BUILD, old, BUILD):
                 await_tiered()
                 self.roll(cluster, lambda node, programs=programs: setattr(node, "programs", programs), cluster.nodes)
-            self.assertIn("cluster version 5", self.run_ctl(one, "cluster", "upgrade", "finalize"))
+            self.assertIn("cluster version 6", self.run_ctl(one, "cluster", "upgrade", "finalize"))
             await_tiered()
             self.check_written(one.address, [writer])
             await_healthy(cluster.nodes.values())

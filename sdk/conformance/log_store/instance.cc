@@ -55,7 +55,7 @@ Instance::Instance(const std::string& data_dir, MayFail) { CreateAndStart(data_d
 static void BeSlow() { std::this_thread::sleep_for(std::chrono::milliseconds(20)); }
 
 // That of a new cluster, so that the suite checks the store's newest formats (LS-33).
-constexpr uint32_t kClusterVersion = 5;
+constexpr uint32_t kClusterVersion = 6;
 
 void Instance::CreateAndStart(const std::string& data_dir) {
   table_ = sdk::CopyIn(TheTable());
