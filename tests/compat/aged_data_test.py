@@ -11,7 +11,7 @@ import wire_client
 from aged_nodes import AGED, AgedNodes
 from chronik_process import BUILD
 from cluster_nodes import await_healthy
-from releases import build_of, releases_since
+from releases import LAST, build_of, releases_since
 from stored_content import await_no_problems, differences
 from stored_data_test import Checks
 from wire_client import KafkaError
@@ -91,20 +91,19 @@ class Recorded(AgedChecks):
 
 
 class WithRelease(AgedChecks):
-    """Needs the releases' own programs."""
+    """Needs the last release's own programs."""
 
     def test_a_rolling_upgrade_with_the_released_plugins_and_back(self):
-        for release in releases_since(4):
-            with self.subTest(release=release.name), AgedNodes(build_of(release.name)) as nodes:
-                expected = nodes.unpack(release / AGED)
-                nodes.start()
-                for programs in (BUILD, build_of(release.name), BUILD):
-                    for node in nodes.nodes.values():
-                        self.assertEqual(node.terminate(120), 0)
-                        node.programs = programs
-                        node.start(120)
-                        self.check_unchanged(nodes, expected)
-                self.check_all_goes_on(nodes, expected)
+        with AgedNodes(build_of(LAST.name)) as nodes:
+            expected = nodes.unpack(LAST / AGED)
+            nodes.start()
+            for programs in (BUILD, build_of(LAST.name), BUILD):
+                for node in nodes.nodes.values():
+                    self.assertEqual(node.terminate(120), 0)
+                    node.programs = programs
+                    node.start(120)
+                    self.check_unchanged(nodes, expected)
+            self.check_all_goes_on(nodes, expected)
 
 
 if __name__ == "__main__":

@@ -6,10 +6,9 @@ import shutil
 
 from chronik_process import BUILD, free_ports, wait_until
 from cluster_nodes import admin
+from programs import json_values, run
 from stored_content import read_partition
 from stored_nodes import StoredNodes
-from surface import json_values
-from surface_offline import run
 
 AGED = "aged_killed.tar.xz"
 CONFIG = """

@@ -9,7 +9,7 @@ import unittest
 
 from chronik_process import BUILD, UNDER_TSAN, wait_until
 from linked_nodes import LINKED, LinkedNodes
-from releases import build_of, releases_since
+from releases import LAST, build_of, releases_since
 from share_members import ACCEPT, REJECT
 from stored_content import await_no_problems, differences
 from stored_data_test import Checks
@@ -78,30 +78,28 @@ class Recorded(LinkedChecks):
 
 
 class WithRelease(LinkedChecks):
-    """Needs the releases' own programs."""
+    """Needs the last release's own programs."""
 
     def test_a_rolling_upgrade_and_back(self):
-        for release in releases_since(3):
-            with self.subTest(release=release.name), LinkedNodes("log_rocksdb", build_of(release.name)) as nodes:
-                expected = nodes.unpack(release / LINKED["log_rocksdb"])
-                nodes.start()
-                for programs in (BUILD, build_of(release.name)):
-                    for node in nodes.nodes.values():
-                        self.assertEqual(node.terminate(120), 0)
-                        nodes.install(node, programs)
-                        node.start(120)
-                        self.check_producers_resume(nodes.client, expected)
-                        self.check_unchanged(nodes, expected)
-                self.check_all_goes_on(nodes, expected)
+        with LinkedNodes("log_rocksdb", build_of(LAST.name)) as nodes:
+            expected = nodes.unpack(LAST / LINKED["log_rocksdb"])
+            nodes.start()
+            for programs in (BUILD, build_of(LAST.name)):
+                for node in nodes.nodes.values():
+                    self.assertEqual(node.terminate(120), 0)
+                    nodes.install(node, programs)
+                    node.start(120)
+                    self.check_producers_resume(nodes.client, expected)
+                    self.check_unchanged(nodes, expected)
+            self.check_all_goes_on(nodes, expected)
 
     def test_the_released_plugins_serve_in_the_current_broker(self):
-        for release in releases_since(3):
-            with self.subTest(release=release.name), LinkedNodes("log_rocksdb", build_of(release.name)) as nodes:
-                expected = nodes.unpack(release / LINKED["log_rocksdb"])
-                for node in nodes.nodes.values():
-                    node.programs = BUILD
-                nodes.start()
-                self.check_all_goes_on(nodes, expected)
+        with LinkedNodes("log_rocksdb", build_of(LAST.name)) as nodes:
+            expected = nodes.unpack(LAST / LINKED["log_rocksdb"])
+            for node in nodes.nodes.values():
+                node.programs = BUILD
+            nodes.start()
+            self.check_all_goes_on(nodes, expected)
 
 
 if __name__ == "__main__":

@@ -6,7 +6,7 @@ import fcntl
 
 from chronik_process import BUILD, wait_until
 from cluster_nodes import admin
-from releases import Broker
+from programs import Broker
 from share_members import ShareMember
 from stored_nodes import CONFIG, StoredNodes
 from wire_client import Client

@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Records a release in releases/COMMIT, from its own programs. Files that exist are kept: a recording is never replaced.
+"""Records the last release of releases.py from its own programs. Files that exist are kept: a recording is never replaced.
 
-usage: PYTHONPATH=tests tests/compat/record_release.py COMMIT
+usage: PYTHONPATH=tests tests/compat/record_release.py
 """
 
 import pathlib
@@ -12,25 +12,17 @@ import sys
 import tarfile
 import tempfile
 
-import surface
 from aged_nodes import AGED
 from linked_nodes import LINKED
-from releases import CHART_VALUES, CLUSTER_VERSIONS, FOLDER, SOURCE, build_of
-from sdk_names import list_names
+from releases import CHART_VALUES, LAST, SOURCE, build_of
+from segmented_nodes import SEGMENTED
 from stored_nodes import SIZES, anonymous
 from stretched_nodes import STRETCHED
-from surface_offline import every_key_configs, observe_offline
-from surface_running import observe_running
 from write_aged import write_aged
 from write_data import write_archive
 from write_linked import write_linked
+from write_segmented import write_segmented
 from write_stretched import write_stretched
-
-
-def write_configs(programs, folder):
-    shutil.copytree(programs / "configs", folder, ignore=shutil.ignore_patterns("README.md"))
-    for name, text in every_key_configs(programs).items():
-        (folder / name).write_text(text)
 
 
 def write_template(programs, archive):
@@ -45,22 +37,19 @@ def write_template(programs, archive):
                 tar.add(path, path.name, filter=anonymous)
 
 
-def record(commit):
-    programs, folder = build_of(commit), FOLDER / commit
+def write_values(path):
+    path.write_bytes(subprocess.check_output(["git", "show", f"{LAST.name}:{CHART_VALUES}"], cwd=SOURCE))
+
+
+def record():
+    programs, folder = build_of(LAST.name), LAST
     writers = {f"{name}.tar.xz": lambda path, size=size: write_archive(programs, size, path) for name, size in SIZES.items()}
-    if CLUSTER_VERSIONS[commit] >= 2:
-        writers[STRETCHED] = lambda path: write_stretched(programs, path)
-        writers["values.yaml"] = lambda path: path.write_bytes(
-            subprocess.check_output(["git", "show", f"{commit}:{CHART_VALUES}"], cwd=SOURCE))
-    if CLUSTER_VERSIONS[commit] >= 3:
-        writers |= {name: lambda path, plugin=plugin: write_linked(programs, plugin, path) for plugin, name in LINKED.items()}
-    if CLUSTER_VERSIONS[commit] >= 4:
-        writers[AGED] = lambda path: write_aged(programs, path)
+    writers |= {name: lambda path, plugin=plugin: write_linked(programs, plugin, path) for plugin, name in LINKED.items()}
     writers |= {
-        "configs": lambda path: write_configs(programs, path),
-        "surface_offline.txt": lambda path: surface.save(path, observe_offline(programs)),
-        "surface_running.txt": lambda path: surface.save(path, observe_running(programs, folder)),
-        "sdk_names.txt": lambda path: surface.save(path, list_names(programs / "include")),
+        STRETCHED: lambda path: write_stretched(programs, path),
+        AGED: lambda path: write_aged(programs, path),
+        SEGMENTED: lambda path: write_segmented(programs, path),
+        "values.yaml": write_values,
         "template.tar.xz": lambda path: write_template(programs, path)}
     folder.mkdir(parents=True, exist_ok=True)
     for name, write in writers.items():
@@ -72,6 +61,6 @@ def record(commit):
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2:
+    if len(sys.argv) != 1:
         sys.exit(__doc__)
-    record(sys.argv[1])
+    record()

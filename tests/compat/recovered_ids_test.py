@@ -13,7 +13,7 @@ from confluent_kafka.admin import AdminClient, NewTopic
 
 from chronik_process import BUILD, deadline_for, wait_until
 from cluster_nodes import ClusterTest, admin, await_healthy, ctl, read_all
-from releases import RELEASES, build_of
+from releases import LAST, build_of
 from stored_nodes import StoredNodes
 
 STATE = "__transaction_state"
@@ -75,10 +75,10 @@ class Current(RecoveredIds):
 
 class WithRelease(RecoveredIds):
     def test_the_last_release_is_recovered(self):
-        self.check(survivor=build_of(RELEASES[-1].name))
+        self.check(survivor=build_of(LAST.name))
 
     def test_the_last_release_takes_over(self):
-        self.check(others=build_of(RELEASES[-1].name))
+        self.check(others=build_of(LAST.name))
 
 
 if __name__ == "__main__":

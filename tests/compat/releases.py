@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The releases that are recorded in releases/, and brokers that run either a release or the current build."""
+"""The releases that are recorded in releases/, and the sources and programs of the last one."""
 
 import functools
 import os
@@ -7,13 +7,12 @@ import pathlib
 import subprocess
 import unittest
 
-from chronik_process import BUILD, Chronikd
-
 SOURCE = pathlib.Path(os.environ.get("CHRONIK_SOURCE", pathlib.Path(__file__).parents[2]))
 FOLDER = pathlib.Path(__file__).resolve().parent / "releases"
 # The commit of each release, oldest first, with the newest cluster version that it supports.
-CLUSTER_VERSIONS = {"e8fb092": 1, "6786eae": 2, "2722ea8": 3, "49a064dc": 4}
+CLUSTER_VERSIONS = {"e8fb092": 1, "6786eae": 2, "2722ea8": 3, "49a064dc": 4, "d3e63397": 5}
 RELEASES = [FOLDER / commit for commit in CLUSTER_VERSIONS]
+LAST = RELEASES[-1]
 CHART_VALUES = "packaging/helm/chronik/values.yaml"
 SKIPPED = 77
 
@@ -32,12 +31,9 @@ def build_of(commit):
     return pathlib.Path(result.stdout.strip())
 
 
-class Broker(Chronikd):
-    """A chronikd from `programs`, a folder with bin/ and lib/. Changing that attribute upgrades the node at its next start."""
-
-    def __init__(self, programs=BUILD, **arguments):
-        super().__init__(**arguments)
-        self.programs = programs
-
-    def command(self):
-        return [str(self.programs / "bin/chronikd"), *super().command()[1:]]
+def unpack_last_sources(folder, *paths):
+    """Writes these paths of the last release's source tree into a folder."""
+    if subprocess.run(["git", "cat-file", "-e", LAST.name], cwd=SOURCE, capture_output=True, check=False).returncode:
+        raise unittest.SkipTest(f"commit {LAST.name} is not in this clone")
+    archive = subprocess.check_output(["git", "archive", LAST.name, *paths], cwd=SOURCE)
+    subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)

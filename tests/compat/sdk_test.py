@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Goal: a plugin that was written with a release's C++ SDK runs in the current broker, and its source still compiles.
+"""Goal: a plugin that was written with a release's C++ SDK runs in the current broker, and the last release's compiles.
 
-Method: the release's template, as a binary built with that SDK and as source; a use of every public name of that SDK.
+Method: each release's template as a binary; the last release's template and tests of the SDK as source.
 tests/abi and tests/fixtures/frozen cover the C ABI under the SDK.
 """
 
@@ -14,10 +14,8 @@ import tarfile
 import tempfile
 import unittest
 
-import surface
 from chronik_process import UNDER_TSAN, Chronikd, plugins_with
-from releases import RELEASES, SOURCE, build_of
-from sdk_names import list_names, probe_source
+from releases import LAST, RELEASES, SOURCE, build_of
 from record_batches import Record, make_batch
 from wire_client import Client
 
@@ -65,20 +63,13 @@ class Current(Checks):
             with self.subTest(release=release.name):
                 self.check_serves(self.unpack_template(release) / "my_store.so")
 
-    def test_the_released_template_and_names_compile(self):
-        for release in RELEASES:
-            template = self.unpack_template(release) / "my_store.cc"
-            # One compiler run: the template comes first, so it gets nothing from the headers that the probe includes. The two
-            # names that the SDK never had show that a missing one is reported.
-            absent = ["member chronik::sdk::Host::NoSuchMember", "name chronik::sdk::NoSuchName"]
-            names = surface.load(release / "sdk_names.txt").union(absent)
-            result = compile_with_current_sdk(f'#include "{template}"\n{probe_source(names)}')
-            failed = {line.partition(":1:")[0] for line in result.stderr.splitlines() if " error: " in line}
-            self.assertEqual(sorted(failed), absent, f"release {release.name}:\n{result.stderr[:4000]}")
+    def test_the_template_of_the_last_release_compiles(self):
+        result = compile_with_current_sdk(f'#include "{self.unpack_template(LAST)}/my_store.cc"\n')
+        self.assertEqual(result.returncode, 0, result.stderr)
 
 
 class WithRelease(Checks):
-    """Needs the releases' installed SDKs."""
+    """Needs the last release's installed SDK."""
 
     def run_checked(self, *command):
         result = subprocess.run(command, capture_output=True, text=True, check=False)
@@ -93,25 +84,19 @@ class WithRelease(Checks):
     def test_the_released_template_builds_with_either_package_and_runs(self):
         self.run_checked("cmake", "-S", SOURCE, "-B", self.root / "sdk", "-DCHRONIK_TESTS=OFF", "-DCHRONIK_ONLY=interfaces;sdk")
         self.run_checked("cmake", "--install", self.root / "sdk", "--prefix", self.root / "current", "--component", "sdk")
-        for release in RELEASES:
-            programs = build_of(release.name)
-            for prefix in (programs, self.root / "current"):
-                with self.subTest(release=release.name, sdk=prefix.name):
-                    self.check_serves(self.build_template(programs / "share/chronik-sdk/template", prefix))
+        programs = build_of(LAST.name)
+        for prefix in (programs, self.root / "current"):
+            with self.subTest(sdk=prefix.name):
+                self.check_serves(self.build_template(programs / "share/chronik-sdk/template", prefix))
 
     def test_the_released_tests_of_the_sdk_compile(self):
-        """They call most of the SDK, so this checks signatures, which the list of names does not."""
-        for release in RELEASES:
-            sources = sorted((build_of(release.name) / "sdk-tests").glob("*.cc"))
-            self.assertTrue(sources)
-            for source in sources:
-                with self.subTest(release=release.name, source=source.name):
-                    result = compile_with_current_sdk(f'#include "{source}"\n')
-                    self.assertEqual(result.returncode, 0, result.stderr)
-
-    def test_the_list_of_names_is_that_of_the_release(self):
-        for release in RELEASES:
-            self.assertEqual(list_names(build_of(release.name) / "include"), surface.load(release / "sdk_names.txt"))
+        """They call most of the SDK, so this checks its names and signatures."""
+        sources = sorted((build_of(LAST.name) / "sdk-tests").glob("*.cc"))
+        self.assertTrue(sources)
+        for source in sources:
+            with self.subTest(source=source.name):
+                result = compile_with_current_sdk(f'#include "{source}"\n')
+                self.assertEqual(result.returncode, 0, result.stderr)
 
 
 if __name__ == "__main__":

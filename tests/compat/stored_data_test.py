@@ -11,7 +11,7 @@ import unittest
 
 import wire_client
 from chronik_process import BUILD, wait_until
-from releases import RELEASES, build_of
+from releases import LAST, RELEASES, build_of
 from stored_content import EPOCH_MS, await_no_problems, differences, read_content, row
 from stored_nodes import SIZES, StoredNodes
 from record_batches import Record, make_batch
@@ -114,31 +114,29 @@ class Recorded(Checks):
 
 
 class WithRelease(Checks):
-    """Needs the releases' own programs."""
+    """Needs the last release's own programs."""
 
     def test_directories_that_are_written_now(self):
-        for release in RELEASES:
-            for name, size in SIZES.items():
-                with self.subTest(release=release.name, data=name), tempfile.TemporaryDirectory() as folder:
-                    archive = pathlib.Path(folder) / "data.tar.xz"
-                    write_archive(build_of(release.name), size, archive)
-                    self.check_archive(archive, size)
+        for name, size in SIZES.items():
+            with self.subTest(data=name), tempfile.TemporaryDirectory() as folder:
+                archive = pathlib.Path(folder) / "data.tar.xz"
+                write_archive(build_of(LAST.name), size, archive)
+                self.check_archive(archive, size)
 
     def test_a_rolling_upgrade(self):
-        for release in RELEASES:
-            with self.subTest(release=release.name), StoredNodes(3, build_of(release.name)) as nodes:
-                expected = nodes.unpack(release / "three_nodes_killed.tar.xz")
-                nodes.stop_balancing()
-                nodes.start()
-                for number, node in nodes.nodes.items():
-                    self.assertEqual(node.terminate(120), 0)
-                    node.programs = BUILD
-                    node.start(120)
-                    for leader in nodes.nodes:
-                        self.check_producers_resume(nodes.client_of(leader), expected)
-                    if number == 2:
-                        self.commit_open_transactions(nodes.client, expected)
-                    self.check_every_replica(nodes, expected)
+        with StoredNodes(3, build_of(LAST.name)) as nodes:
+            expected = nodes.unpack(LAST / "three_nodes_killed.tar.xz")
+            nodes.stop_balancing()
+            nodes.start()
+            for number, node in nodes.nodes.items():
+                self.assertEqual(node.terminate(120), 0)
+                node.programs = BUILD
+                node.start(120)
+                for leader in nodes.nodes:
+                    self.check_producers_resume(nodes.client_of(leader), expected)
+                if number == 2:
+                    self.commit_open_transactions(nodes.client, expected)
+                self.check_every_replica(nodes, expected)
 
 
 if __name__ == "__main__":

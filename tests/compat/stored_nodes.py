@@ -12,7 +12,7 @@ import tempfile
 
 from chronik_process import BUILD, free_ports, wait_until
 from cluster_nodes import admin
-from releases import RELEASES, Broker
+from programs import Broker
 from wire_client import Client
 
 SIZES = {"one_node_stopped": 1, "three_nodes_killed": 3}
@@ -79,10 +79,9 @@ class StoredNodes:
         shutil.rmtree(self.root, ignore_errors=True)
 
     def stop_balancing(self):
-        """Keeps leaders and replicas where a test puts them. The first release has no balancer, and rejects its variable."""
+        """Keeps leaders and replicas where a test puts them."""
         for node in self.nodes.values():
-            if RELEASES[0].name not in node.programs.name:
-                node.env["CHRONIK_BALANCER_MODE"] = "off"
+            node.env["CHRONIK_BALANCER_MODE"] = "off"
 
     def install(self, node, programs, *more_plugins):
         """Gives a node these programs, with their bundled and optional plugins in one directory."""

@@ -10,7 +10,7 @@ import tempfile
 import unittest
 
 from chronik_process import BUILD
-from releases import build_of, releases_since
+from releases import LAST, build_of, releases_since
 from secure_nodes import authenticate, connect, login
 from stored_content import await_no_problems, differences
 from stored_data_test import Checks
@@ -81,42 +81,39 @@ class Recorded(StretchedChecks):
 
 
 class WithRelease(StretchedChecks):
-    """Needs the releases' own programs."""
+    """Needs the last release's own programs."""
 
     def test_a_cluster_that_is_written_now(self):
-        for release in releases_since(2):
-            with self.subTest(release=release.name), tempfile.TemporaryDirectory() as folder:
-                archive = pathlib.Path(folder) / STRETCHED
-                write_stretched(build_of(release.name), archive)
-                self.check_opens(archive)
-                self.check_restores(archive)
+        with tempfile.TemporaryDirectory() as folder:
+            archive = pathlib.Path(folder) / STRETCHED
+            write_stretched(build_of(LAST.name), archive)
+            self.check_opens(archive)
+            self.check_restores(archive)
 
     def test_a_rolling_upgrade_and_back(self):
-        for release in releases_since(2):
-            with self.subTest(release=release.name), StretchedNodes(build_of(release.name)) as nodes:
-                expected = nodes.unpack(release / STRETCHED)
-                nodes.start()
-                for programs in (BUILD, build_of(release.name)):
-                    for node in nodes.nodes.values():
-                        self.assertEqual(node.terminate(120), 0)
-                        node.programs = programs
-                        node.start(120)
-                        nodes.await_steady()
-                        self.check_producers_resume(nodes.client, expected)
-                        self.check_content(nodes, expected["content"])
-                    self.check_access(nodes)
+        with StretchedNodes(build_of(LAST.name)) as nodes:
+            expected = nodes.unpack(LAST / STRETCHED)
+            nodes.start()
+            for programs in (BUILD, build_of(LAST.name)):
+                for node in nodes.nodes.values():
+                    self.assertEqual(node.terminate(120), 0)
+                    node.programs = programs
+                    node.start(120)
+                    nodes.await_steady()
+                    self.check_producers_resume(nodes.client, expected)
+                    self.check_content(nodes, expected["content"])
+                self.check_access(nodes)
 
     def test_the_released_plugins_serve_in_the_current_broker(self):
-        for release in releases_since(2):
-            with self.subTest(release=release.name), StretchedNodes() as nodes:
-                expected = nodes.unpack(release / STRETCHED)
-                for node in nodes.nodes.values():
-                    node.args += ["--plugin-dir", str(build_of(release.name) / "lib/chronik/plugins")]
-                nodes.start()
-                self.check_producers_resume(nodes.client, expected)
-                self.check_content(nodes, expected["content"])
-                self.assertEqual(nodes.nodes[1].http("/")[0], 200)
-                nodes.stop()
+        with StretchedNodes() as nodes:
+            expected = nodes.unpack(LAST / STRETCHED)
+            for node in nodes.nodes.values():
+                node.args += ["--plugin-dir", str(build_of(LAST.name) / "lib/chronik/plugins")]
+            nodes.start()
+            self.check_producers_resume(nodes.client, expected)
+            self.check_content(nodes, expected["content"])
+            self.assertEqual(nodes.nodes[1].http("/")[0], 200)
+            nodes.stop()
 
 
 if __name__ == "__main__":

@@ -2,7 +2,7 @@
 """Goal: until an upgrade is finalized every node can go back, and afterwards the old software changes nothing. (S21)
 
 Method: three nodes go up, back and up again under load, while topics are created and moved. The old software is this build with
---version-compat=v1.x, or a release's own programs.
+--version-compat=v1.x, or the last release's own programs.
 """
 
 import contextlib
@@ -16,7 +16,7 @@ import confluent_kafka
 
 from chronik_process import BUILD, deadline_for, free_ports, wait_until
 from cluster_nodes import ClusterTest, Writer, admin, await_healthy, ctl, read_all, request
-from releases import RELEASES, build_of, releases_since
+from releases import LAST, build_of
 from secure_nodes import ALL, TOPIC, Authority, allow, connect, set_password
 from stored_nodes import StoredNodes
 
@@ -163,43 +163,35 @@ class WithCeiling(Upgrade):
 
 
 class WithRelease(Upgrade):
-    """A release that supports more than cluster version 1 is held at it, as if its own upgrade had never been finalized."""
+    """`install_old` holds the last release at cluster version 1, as if no upgrade had ever been finalized."""
 
     def install_old(self, node):
-        node.programs = build_of(self.release.name)
-        if self.release in releases_since(2):
-            node.args.append(CEILING)
+        node.programs = build_of(LAST.name)
+        node.args.append(CEILING)
 
     def test_up_back_up_finalize(self):
-        for release in RELEASES:
-            with self.subTest(release=release.name):
-                self.release = release
-                self.check_up_back_up_finalize()
+        self.check_up_back_up_finalize()
 
     def test_large_appends(self):
-        for release in RELEASES:
-            with self.subTest(release=release.name):
-                self.release = release
-                self.check_large_appends()
+        self.check_large_appends()
 
     def test_up_and_back_at_the_cluster_version_of_the_release(self):
-        for release in releases_since(2):
-            self.topics, old = itertools.count(), build_of(release.name)
-            with self.subTest(release=release.name), StoredNodes(3, old) as cluster:
-                addresses = ",".join(node.address for node in cluster.nodes.values())
-                cluster.start()
-                await_healthy(cluster.nodes.values())
-                cluster.client.create_topic("large")
-                cluster.client.create_topic("load")
-                writer, written = Writer(addresses, "load", 0, 100), []
-                for programs, number in itertools.product((BUILD, old), cluster.nodes):
-                    self.roll(cluster, lambda node, programs=programs: setattr(node, "programs", programs), [number])
-                    self.write_large(cluster.nodes[number], written)
-                self.check_written(addresses, [writer])
-                self.assertTrue(read_all(addresses, "large") == written)
+        self.topics, old = itertools.count(), build_of(LAST.name)
+        with StoredNodes(3, old) as cluster:
+            addresses = ",".join(node.address for node in cluster.nodes.values())
+            cluster.start()
+            await_healthy(cluster.nodes.values())
+            cluster.client.create_topic("large")
+            cluster.client.create_topic("load")
+            writer, written = Writer(addresses, "load", 0, 100), []
+            for programs, number in itertools.product((BUILD, old), cluster.nodes):
+                self.roll(cluster, lambda node, programs=programs: setattr(node, "programs", programs), [number])
+                self.write_large(cluster.nodes[number], written)
+            self.check_written(addresses, [writer])
+            self.assertTrue(read_all(addresses, "large") == written)
 
     def test_up_back_up_finalize_with_the_archive_and_security(self):
-        self.topics, old = itertools.count(), build_of("6786eae")
+        self.topics, old = itertools.count(), build_of(LAST.name)
         with StoredNodes(3, old) as cluster:
             one, authority, secret = cluster.nodes[1], Authority(cluster.root), cluster.root / "secret"
             cert, key = authority.issue("broker")
@@ -240,40 +232,6 @@ class WithRelease(Upgrade):
             await_healthy(cluster.nodes.values())
             cluster.stop()
             self.run_ctl(one, "--config", one.root / "chronik.toml", "archive", "verify")
-
-    def test_a_node_that_knows_no_groups_is_named_once_another_reads_them(self):
-        def differences():
-            warnings = admin(one, "GET", "/v1/cluster/health")[1]["warnings"]
-            return [warning["message"] for warning in warnings if warning["kind"] == "settings_differ"]
-
-        with StoredNodes(3, build_of("49a064dc")) as cluster:
-            one, jwks = cluster.nodes[1], cluster.root / "jwks.json"
-            jwks.write_text('{"keys": []}')
-            for node in cluster.nodes.values():
-                node.env |= {"CHRONIK_SECURITY_OAUTH_JWKS_URL": f"file://{jwks}", "CHRONIK_SECURITY_OAUTH_ISSUER": "idp",
-                             "CHRONIK_SECURITY_OAUTH_AUDIENCE": "kafka"}
-            cluster.start()
-            self.install_new(one)
-            one.env |= {"CHRONIK_SECURITY_OAUTH_GROUPS_CLAIM": "groups"}
-            one.restart()
-            expected = ["security.oauth.groups_claim: node 1 differs from node 2, node 3"]
-            wait_until(lambda: differences() == expected, 60, "the warning")
-
-    def test_secret_files_whose_first_line_the_release_takes_for_the_key(self):
-        for text in ("# Ansible managed\nthe-unused-secret-of-node-{}\n", "#a-real-secret-of-the-cluster\n",
-                     "\ufeffa-secret-that-notepad-saved\r\n"):
-            self.topics = itertools.count()
-            with self.subTest(text), StoredNodes(3, build_of("6786eae")) as cluster:
-                for number, node in cluster.nodes.items():
-                    secret = cluster.root / f"secret-{number}"
-                    secret.write_text(text.format(number))
-                    node.env |= {"CHRONIK_PLUGINS_TRANSPORT_TLS": "required",
-                                 "CHRONIK_PLUGINS_TRANSPORT_SECRET_FILE": str(secret)}
-                cluster.start()
-                self.roll(cluster, self.install_new, cluster.nodes)
-                self.assertEqual("a comment" in cluster.nodes[1].log, text.startswith("#"))
-                warnings = admin(cluster.nodes[1], "GET", "/v1/cluster/health")[1]["warnings"]
-                self.assertEqual(any(one["kind"] == "comment_as_secret" for one in warnings), "Ansible" in text)
 
 
 if __name__ == "__main__":

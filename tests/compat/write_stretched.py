@@ -11,10 +11,10 @@ import shutil
 from broker_metrics import total
 from chronik_process import wait_until
 from cluster_nodes import admin
+from programs import run
 from secure_nodes import connect, set_password
 from stored_content import EPOCH_MS, await_no_problems, differences
 from stretched_nodes import DYNAMIC_CONFIGS, StretchedNodes
-from surface_offline import run
 from record_batches import Record
 from write_data import HOST, Workload, sample_records
 

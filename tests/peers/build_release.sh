@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 # Builds a released commit from git, for the tests that need an earlier release. usage: build_release.sh [COMMIT]
-# Installs the programs, the plugins, the SDK, the sources of its tests and the example configs once into $CHRONIK_PEERS
+# Installs the programs, the plugins, the SDK and the sources of its tests once into $CHRONIK_PEERS
 # (~/.cache/chronik-peers) and prints that folder. Exit status 77 and one line if the commit is not in this clone; 1 if it
 # does not build.
 set -euo pipefail
@@ -32,7 +32,6 @@ build() { # scratch folder
     cmake --build "$1/build" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" \
       --target chronikd tools/all "${plugins[@]/%//all}" &&
     cmake --install "$1/build" --prefix "$1/prefix" --strip &&
-    cp -r "$1/source/configs" "$1/prefix/configs" &&
     cp -r "$1/source/sdk/test" "$1/prefix/sdk-tests" &&
     build_rocksdb "$1" "$flags"
 }

@@ -17,7 +17,7 @@ import time
 import traceback
 import unittest
 
-from compat.releases import SKIPPED, build_of
+from compat.releases import LAST, SKIPPED, build_of
 from peer_programs import SOURCE
 from soak.churn import VALIDATED, Churn, Refused
 from soak.compacted import Compacted
@@ -31,7 +31,6 @@ from soak.streams_group import GROUP, StreamsGroup
 sys.path.append(str(SOURCE / "features/telemetry/tests"))
 from mock_collector import Collector
 
-RELEASE = "49a064dc"
 SECONDS = 60 * float(os.environ.get("SOAK_MINUTES", "90"))
 CERTIFICATE_SECONDS = 2 * 24 * 3600
 SAMPLE_SECONDS, MIN_WARM_UP_SECONDS, MIN_ROUND_SECONDS, ROUND_SECONDS = 4, 100, 25, 120
@@ -162,7 +161,7 @@ def main():
     sys.stdout.reconfigure(line_buffering=True)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
-        cluster = LockedCluster(build_of(RELEASE))
+        cluster = LockedCluster(build_of(LAST.name))
     except unittest.SkipTest as reason:
         print(reason)
         return SKIPPED

@@ -2,7 +2,6 @@
 """The workload of a streams group whose members come and go."""
 
 import collections
-import time
 
 from soak.coordinator_connection import CoordinatorConnection
 from soak.workload import BY_SIZE, Workload
@@ -23,9 +22,6 @@ class StreamsGroup(Workload):
         self.connection, self.members = CoordinatorConnection(cluster), collections.deque()
 
     def write(self):
-        if not self.cluster.upgraded.is_set():
-            self.progressed = time.monotonic()  # the release has no streams groups
-            return
         if len(self.members) < MEMBERS:
             self.members.append(StreamsMember(self.connection, GROUP, f"member-{self.steps}", counting(SOURCE, CHANGELOG)))
         elif self.steps % TURNOVER_STEPS == 0:

@@ -11,6 +11,12 @@ replicas: 3
 # found a second cluster.
 allowFounding: true
 
+rollout:
+  # The longest time that a deleted pod keeps serving while another node is down or catches up. Applies from three replicas.
+  maxWaitSeconds: 3600
+  # The one revision of the release that may stop a second pod, or remove a member. The refusal gives the number.
+  forceRevision: 0
+
 clusterDomain: cluster.local
 # IPv4 or IPv6.
 ipFamily: IPv4
@@ -29,6 +35,10 @@ external:
   addresses: []
   # LoadBalancer, NodePort (PORT is the node port), or ClusterIP behind a proxy of your own.
   type: LoadBalancer
+  # The networks that a LoadBalancer admits, such as [203.0.113.0/24]. Empty: all.
+  loadBalancerSourceRanges: []
+  # Local keeps the clients' addresses, for ACLs and the audit log. Empty: Cluster.
+  externalTrafficPolicy: ""
   annotations: {}
   # A kubernetes.io/tls Secret that covers the hosts. Empty: that of `security.tlsSecret` or `certManager`.
   tlsSecret: ""
@@ -56,6 +66,17 @@ chronikctl:
   # A Secret whose key `password` holds that user's password.
   passwordSecret: ""
 
+# A job runs `chronikctl apply` with that login after each installation and upgrade; see docs/cluster-file.md.
+apply:
+  # Topics, queues, users, quotas and ACLs, as TOML. Users and ACLs need `security.authorization`.
+  file: ""
+  # A Secret whose key NAME the file names as password_file = "passwords/NAME".
+  passwordsSecret: ""
+  # The flags of `chronikctl apply`. Pruning deletes topics with their records.
+  prune: false
+  addPartitions: false
+  setPasswords: false
+
 # Vendors' plugins, each as {image: IMAGE, path: /PATH/NAME.so}. The image needs the program `install`. Choose them in `config`.
 plugins: []
 
@@ -71,6 +92,7 @@ security:
   tlsSecret: ""
   # Names a Secret whose key `secret` holds the random text that admits nodes. Empty: the chart makes one.
   # Name both Secrets if you deploy with `helm template`, as Argo CD does: it would make new ones each time.
+  # You may name the chart's own, NAME-tls and NAME-cluster. Like the volumes, they outlive the release.
   clusterSecret: ""
   # The `tls` mode between nodes. To secure a running cluster, go through accept and prefer to required.
   nodeTls: required
@@ -82,20 +104,25 @@ security:
 
 # Further settings, as TOML. The chart's own keys cannot be repeated here; override them with `env`.
 config: ""
+# For example, three replicas for topics that ask for two: [{name: CHRONIK_CLUSTER_RAISE_TWO_REPLICAS, value: "true"}]
 env: []
 envFrom: []
 extraArgs: []
 
+# To change these in an installed release, follow "Volumes" in docs/kubernetes.md.
 persistence:
   size: 20Gi
   storageClass: ""  # empty: the cluster's default
+  # Further volumes of each pod, each with a store, such as {disk2: {size: 100Gi}}. Optional keys: `storageClass`, `class` (the
+  # `storage.class` of its topics), and `config` (its plugin and that plugin's settings, as TOML).
+  stores: {}
 
 # The broker derives its memory budget from the limit.
 resources:
   requests: {cpu: "1", memory: 2Gi}
   limits: {memory: 2Gi}
 
-# On OpenShift, which assigns the ids itself, set this to null.
+# On OpenShift, which assigns the ids itself, set this to null. With an fsGroup, fsGroupChangePolicy defaults to OnRootMismatch.
 podSecurityContext:
   runAsUser: 10001
   runAsGroup: 10001
