@@ -17,7 +17,7 @@ chronik_python_test(compat_references_test FILE references_test.py TIMEOUT 120 L
 
 # These need the last release from git. The first of them that runs its programs builds them.
 foreach(file IN ITEMS stored_data_test.py stretched_data_test.py linked_data_test.py aged_data_test.py segmented_data_test.py
-                      sdk_test.py upgrade_test.py recovered_ids_test.py references_test.py
+                      sdk_test.py upgrade_test.py secured_upgrade_test.py recovered_ids_test.py references_test.py
                       old_manual_test.py)
   get_filename_component(name ${file} NAME_WE)
   chronik_python_test(release_${name} FILE ${file} TIMEOUT 3600 LABEL release CONFIGURATION release TESTS WithRelease)
