@@ -24,7 +24,7 @@ if(CHRONIK_TESTS)
     LIBS log_wal_rig)
   chronik_test(log_wal_rewrite_test SOURCES packed_test.cc rewrite_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_shortage_test SOURCES memory_test.cc parallel_loop_test.cc shortage_test.cc LIBS log_wal_rig)
-  chronik_test(log_wal_aging_test SOURCES aging_test.cc gap_crash_test.cc LIBS log_wal_rig)
+  chronik_test(log_wal_aging_test SOURCES aging_test.cc eraser_test.cc gap_crash_test.cc LIBS log_wal_rig)
   chronik_test(log_wal_golden_test SOURCES golden_test.cc LIBS log_wal_rig)
   chronik_fuzzer(recovery_fuzz SOURCES recovery_fuzz.cc LIBS log_wal_rig chronik_base
     CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)

@@ -29,10 +29,6 @@ class AgingTest : public StoreTest {
     std::erase_if(files, [](const std::string& path) { return !path.ends_with(".rix"); });
     return files;
   }
-  void AwaitErased(const std::string& payload) {
-    const auto holds = [&](const auto& file) { return file.second.find(payload) != std::string::npos; };
-    while (std::ranges::any_of(disk_->Snapshot(), holds)) std::this_thread::yield();
-  }
   void Zero(const std::string& path, size_t position, size_t bytes) {
     disk_->Put(path, disk_->Content(path).replace(position, bytes, bytes, '\0'));
   }
@@ -74,20 +70,6 @@ TEST_F(AgingTest, EntriesWithoutPayloadsShareOneSegmentOfAnyAge) {
     FreeJournal();
   }
   EXPECT_EQ(Indexes().size(), 1U);
-  Reopen();
-  ExpectImage(1);
-}
-
-TEST_F(AgingTest, DeletedPayloadsLeaveTheSegmentAndTheJournal) {
-  rig_->SetPolicy(1, {sizeof(chr_log_policy), 0, 0, 0, 1});
-  for (int i = 0; i < 40; ++i) Append(1, 1);
-  const std::string rewritten = std::exchange(model_[1].entries[38].payload, "short");
-  ASSERT_EQ(rig_->Rewrite(1, {model_[1].entries[38]}), CHR_OK);
-  AwaitErased(rewritten);
-  const std::string truncated = model_[1].entries[0].payload;
-  Truncate(2);
-  AwaitErased(truncated);
-  PowerCut(options_);
   Reopen();
   ExpectImage(1);
 }
@@ -240,6 +222,7 @@ TEST_F(AgingTest, APackedSegmentDoesWithoutItsEnd) {
 }
 
 TEST_F(AgingTest, ASegmentThatCannotBeRemovedStopsNothing) {
+  options_ = Erasing(options_);
   Append(1, 20, 1000);
   FreeJournal();
   disk_->quirks.refuses_segment_removal = true;
@@ -254,6 +237,7 @@ TEST_F(AgingTest, ASegmentThatCannotBeRemovedStopsNothing) {
 }
 
 TEST_F(AgingTest, ADirectoryThatCannotBeRemovedStopsNothing) {
+  options_ = Erasing(options_);
   options_.directory = testing::TempDir() + "chronik-trash-XXXXXX";
   ASSERT_NE(::mkdtemp(options_.directory.data()), nullptr);
   rig_ = std::make_unique<StoreRig>(MakePosixFileSystem(), options_);

@@ -248,11 +248,11 @@ std::string NameOf(const testing::TestParamInfo<Appends>& appends) {
 }
 
 // From files that hold two frames, so that the journal is rotated, freed and recycled all the time, to those that
-// hold a dozen. With references also files that hold a whole life, as rows then stay unsynced.
+// hold a dozen. With references also files that hold a whole life, as rows then stay unsynced. Some stores erase.
 Options OptionsOf(uint32_t seed, Appends appends) {
   Options options = OptionsOf(appends);
   options.journal_file_bytes = (16 << 10) << seed % (appends == Appends::kInTheJournal ? 3 : 6);
-  return options;
+  return seed % 5 == 0 ? Erasing(options) : options;
 }
 
 class CrashTest : public testing::TestWithParam<Appends> {};

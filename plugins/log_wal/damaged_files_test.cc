@@ -27,7 +27,6 @@ std::string NameOfDamagedFile(const testing::TestParamInfo<DamagedFile>& info) {
 // Group 1 has files of every kind, and its last entry in the journal. Group 2 is a bystander.
 class DamagedFilesFixture : public StoreTest {
  protected:
-  // Without early erasures, which would move the last entry to a segment.
   static Options Newest() {
     Options options = SmallOptions();
     options.cluster_version = kGapClusterVersion;

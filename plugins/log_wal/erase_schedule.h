@@ -12,10 +12,10 @@ namespace chronik_log_wal {
 
 class EraseSchedule {
  public:
-  enum class Kind : uint8_t { kPrefix, kJournal, kTrash };
+  enum class Kind : uint8_t { kSegments, kJournal, kTrash };
   struct Task {
     Kind kind;
-    uint64_t group = 0;  // of kPrefix
+    uint64_t group = 0;  // of kSegments
     friend auto operator<=>(const Task&, const Task&) = default;
   };
 

@@ -4,19 +4,19 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <vector>
 
 #include "plugins/log_wal/segment_copier.h"
 #include "plugins/log_wal/store.h"
+#include "plugins/log_wal/zeros.h"
 
 namespace chronik_log_wal {
 namespace {
 
 using Erasure = EraseSchedule::Kind;
 
-constexpr uint64_t kNsPerMs = 1'000'000;
-constexpr uint64_t kHourMs = 3'600'000;
-constexpr uint64_t kEraseMsMax = kHourMs * 24 * 7;
 constexpr uint64_t kWastedBytesMin = 1 << 20;
+constexpr uint64_t kLockRetryNs = 50'000'000;
 
 // Whether the deleted part of the first segment pays for a copy of the rest at once.
 bool WastesSpace(const Group& group, uint64_t segment_bytes) {
@@ -26,34 +26,68 @@ bool WastesSpace(const Group& group, uint64_t segment_bytes) {
   return oversized || dead >= std::max({kWastedBytesMin, 4 * live, group.bytes()});
 }
 
+// With the group's mutex held.
+bool HasDeletedPrefix(const Group& group) {
+  return !group.segments.empty() && group.segments.front()->first_index < group.state.first_index;
+}
+
+// With the group's mutex held. A suffix that began with the log leaves a first segment without a live entry.
+bool DropDeadFirstSegment(Group& group) {
+  if (group.segments.size() < 2 || group.segments.front()->last_index() >= group.state.first_index) return false;
+  group.dead_files.insert(group.segments.front()->path);
+  group.segments.erase(group.segments.begin());
+  group.gone_bytes = 0;
+  ++group.changes;
+  return true;
+}
+
+// Whether the row's payload is where the row says. A misplaced row must not make the eraser zero live entries.
+bool IsBacked(SegmentReader& reader, File& log, const Row& row) {
+  uint64_t size = 0;
+  std::vector<Entry> entries;
+  return log.Size(&size) == 0 && row.stored_at <= size &&
+         reader.ReadEntries(row.meta.index, row.meta.index + 1, 0, 1, &entries) == 0;
+}
+
+// Gives the first segment a new description, if it is still that one. A read from before the truncation that meets the
+// zeros then looks again, and the next append does not write the old bytes of the last block back.
+void Redescribe(Group& group, const Segment& first, uint64_t freed_bytes) {
+  const std::scoped_lock lock(group.mutex);
+  if (group.segments.empty() || group.segments.front()->path != first.path) return;
+  const auto described = std::make_shared<Segment>(*group.segments.front());
+  described->only_rows_unsynced = false;
+  described->last_block = {};
+  described->freed_bytes = freed_bytes;
+  group.segments.front() = described;
+}
+
 }  // namespace
 
 Eraser::Eraser(Store& store)
     : store_(store), host_(store.host()), trash_(store.fs(), host_, store.options().directory) {}
 
-void Eraser::SetPolicy(Group& group, const chr_log_policy& policy) {
-  {
-    const std::scoped_lock lock(group.mutex);
-    std::memcpy(&group.policy, &policy, std::min<size_t>(policy.struct_size, sizeof policy));
-    const bool rewritten = std::ranges::any_of(group.segments, [](const SegmentPtr& s) { return s->generation > 0; });
-    if (group.state.first_index == 1 && !rewritten) return;
+uint64_t Eraser::period_ns() const { return std::max<uint64_t>(store_.options().erase_delay_ns / 2, 1); }
+
+// The journal needs no task: a start retires all its files, and the pool recycles none of an earlier run.
+void Eraser::ResumeAfterStart() {
+  journal_late_ns_ = host_.NowNs() + period_ns() / 2;
+  EraseAfter(0, {Erasure::kTrash});
+  for (const auto& [id, group] : store_.groups_) {
+    if (HasDeletedPrefix(*group) || !group->leftovers.empty())
+      EraseAfter(store_.options().erase_at_start_ns, {Erasure::kSegments, id});
   }
-  NoteDeletion(group);
 }
 
 void Eraser::NoteDeletion(Group& group, bool disk_is_full) {
   std::unique_lock lock(group.mutex);
-  const uint64_t erase_ms = group.policy.erase_ms == 0 ? kEraseMsMax : std::min(group.policy.erase_ms, kEraseMsMax);
-  const bool has_prefix = !group.segments.empty() && group.segments.front()->first_index < group.state.first_index;
-  const bool at_once = has_prefix && ((disk_is_full && group.gone_bytes >= kWastedBytesMin) ||
-                                      WastesSpace(group, store_.SegmentBytes(group)));
+  const bool at_once = HasDeletedPrefix(group) && ((disk_is_full && group.gone_bytes >= kWastedBytesMin) ||
+                                                   WastesSpace(group, store_.SegmentBytes(group)));
   lock.unlock();
-  EraseAfter(std::max(std::min(erase_ms, kHourMs) * kNsPerMs, store_.options().erase_delay_ns), {Erasure::kJournal});
-  if (!has_prefix) return;
-  // Each group has its own moment in every period of the wall clock, so restarts do not put it off.
-  const uint64_t period = std::max(erase_ms * kNsPerMs, store_.options().erase_delay_ns);
-  const uint64_t phase = (host_.WallNs() + group.id * 0x9e3779b97f4a7c15U % period) % period;
-  EraseAfter(at_once ? 0 : period - phase, {Erasure::kPrefix, group.id});
+  const uint64_t period = period_ns();
+  EraseAfter(period, {Erasure::kJournal});
+  // Each group has its own delay, which spreads the syncs after a deletion in many groups.
+  const uint64_t lead = group.id * 0x9e3779b97f4a7c15U % (period / 2 + 1);
+  EraseAfter(at_once ? 0 : period - lead, {Erasure::kSegments, group.id});
 }
 
 void Eraser::EraseAfter(uint64_t delay_ns, EraseSchedule::Task task) {
@@ -61,24 +95,49 @@ void Eraser::EraseAfter(uint64_t delay_ns, EraseSchedule::Task task) {
   if (schedule_.Add(task, host_.NowNs() + delay_ns)) store_.flush_wake_.notify_one();
 }
 
-void Eraser::EraseNext() {
-  std::unique_lock lock(store_.flush_mutex_);
-  const std::optional<EraseSchedule::Task> task = schedule_.TakeDue(host_.NowNs());
-  lock.unlock();
-  if (!task) return;
-  int error = 0;
-  switch (task->kind) {
-    case Erasure::kPrefix: error = ErasePrefix(store_.Find(task->group)); break;
-    case Erasure::kJournal: error = EraseJournal(); break;
-    case Erasure::kTrash: error = trash_.Empty(); break;
+bool Eraser::IsLate(const JournalFile& file) const {
+  const uint64_t epoch = store_.pool_.epoch();
+  return file.used_since < epoch && (file.used_since + 1 < epoch || host_.NowNs() >= journal_late_ns_);
+}
+
+void Eraser::EraseDue() {
+  const uint64_t now_ns = host_.NowNs();
+  for (auto task = TakeDue(now_ns, false); task; task = TakeDue(now_ns, true)) {
+    const int error = Run(*task);
+    if (error == 0) continue;
+    const uint64_t soon_ns = store_.options().flush_retry_ns;
+    EraseAfter(error == EWOULDBLOCK ? std::min(soon_ns, kLockRetryNs)
+               : error == ETXTBSY   ? soon_ns
+                                    : period_ns(),
+               *task);
   }
-  if (error != 0)
-    EraseAfter(error == EAGAIN ? store_.options().flush_retry_ns : store_.options().erase_delay_ns, *task);
+}
+
+// Tasks yield to the flusher's other work only while they have time left, or a steady load would put them off.
+std::optional<EraseSchedule::Task> Eraser::TakeDue(uint64_t now_ns, bool may_yield) {
+  const std::scoped_lock lock(store_.flush_mutex_);
+  if (store_.stopping_ || store_.fatal() || schedule_.next_ns() > now_ns) return std::nullopt;
+  if (may_yield && store_.FlushHurried() && now_ns - schedule_.next_ns() < period_ns() / 4) return std::nullopt;
+  return schedule_.TakeDue(now_ns);
+}
+
+// EWOULDBLOCK: the group is locked. ETXTBSY: a reader holds the deleted pages.
+int Eraser::Run(const EraseSchedule::Task& task) {
+  switch (task.kind) {
+    case Erasure::kSegments: return EraseSegments(store_.Find(task.group));
+    case Erasure::kJournal: return EraseJournal();
+    case Erasure::kTrash: return std::max(store_.pool_.RemoveDiscarded(), trash_.Empty());
+  }
+  return 0;
 }
 
 // Every lane goes on in an unused file. The flusher then empties the old ones, and the pool removes them.
 int Eraser::EraseJournal() {
-  const int error = store_.pool_.DiscardUsed();
+  {
+    const std::scoped_lock lock(store_.flush_mutex_);
+    journal_late_ns_ = host_.NowNs() + period_ns() / 2;
+  }
+  store_.pool_.DiscardUsed();
   for (Lane* const lane : store_.lanes_.Started()) {
     Lane::Operation renewal;
     renewal.has_record = false;
@@ -86,36 +145,67 @@ int Eraser::EraseJournal() {
     renewal.done.fn = [](void*, uint64_t, chr_status, chr_str) noexcept {};
     lane->EnqueueOwn(std::move(renewal));
   }
-  return error;
+  if (store_.pool_.RemoveDiscarded() != 0) EraseAfter(store_.options().flush_retry_ns, {Erasure::kTrash});
+  return 0;
 }
 
-// The locks keep the segment from growing, and new appends go to the journal meanwhile. Their holders may be waiting
-// for the flusher, so it must not wait for them.
-int Eraser::ErasePrefix(const GroupPtr& group) {
+// The locks keep the segments from growing, and new appends go to the journal meanwhile. Their holders may be waiting
+// for the flusher, so it must not wait for them. A busy lane nearly always has its lock, and is told to leave it.
+int Eraser::EraseSegments(const GroupPtr& group) {
   if (!group) return 0;
-  const std::unique_lock copy_lock(group->rewriting.mutex, std::try_to_lock);
-  const std::unique_lock append_lock(group->append_mutex, std::try_to_lock);
-  if (!copy_lock || !append_lock) return EAGAIN;
-  const std::scoped_lock flush_lock(group->flush_mutex);
-  CopyPlan plan;
-  FlushMark::Frame changed_at;
-  uint64_t dead_bytes = 0;
   {
     const std::scoped_lock lock(group->mutex);
+    if (!HasDeletedPrefix(*group) && group->leftovers.empty() && !group->rewriting.waits.load()) return 0;
+  }
+  const std::unique_lock copy_lock(group->rewriting.mutex, std::try_to_lock);
+  if (!copy_lock) return EWOULDBLOCK;
+  const std::unique_lock append_lock(group->append_mutex, std::try_to_lock);
+  group->rewriting.waits.store(!append_lock);
+  if (!append_lock) return EWOULDBLOCK;
+  const std::scoped_lock flush_lock(group->flush_mutex);
+  const int of_leftovers = store_.fatal() ? 0 : EraseLeftovers(group);
+  const int of_prefix = store_.fatal() ? 0 : ErasePrefix(group);
+  return of_prefix != 0 ? of_prefix : of_leftovers;
+}
+
+// Makes the journal's record of every deletion so far proof against being taken for torn, as files are about to depend
+// on it.
+int Eraser::CoverChanges(Group& group) {
+  std::unique_lock lock(group.mutex);
+  const FlushMark::Frame changed_at{{store_.run_, group.state.lane}, group.changed_at};
+  lock.unlock();
+  return store_.mark_.Cover(changed_at);
+}
+
+// A copy is made only where it is cheap or the only way: a packed segment has small payloads in its index too.
+int Eraser::ErasePrefix(const GroupPtr& group) {
+  CopyPlan plan;
+  uint64_t live_bytes = 0;
+  bool prefers_copy = false;
+  {
+    std::unique_lock lock(group->mutex);
+    if (DropDeadFirstSegment(*group)) {
+      lock.unlock();
+      store_.RemoveSoon(group->id);
+      return 0;
+    }
     const SegmentPtr first = group->CutAt(group->state.first_index);
     if (!first || group->end != Group::End::kNone) return 0;
-    dead_bytes = group->gone_bytes;
+    live_bytes = first->file_bytes() - std::min(first->file_bytes(), group->gone_bytes);
     plan = {{first}, group->state.first_index, group->state.first_offset, {}, first->blocks != nullptr};
-    changed_at = {{store_.run_, group->state.lane}, group->changed_at};
+    prefers_copy = plan.packs || WastesSpace(*group, store_.SegmentBytes(*group));
   }
-  const int marked = store_.mark_.Cover(changed_at);
+  const int marked = CoverChanges(*group);
   if (marked != 0 && !IsFull(marked)) return store_.FlushFailed(marked, store_.mark_.path());
-  // The copy must not take the last space from producers.
-  const Segment& first = *plan.sources.front();
+  // Neither a copy nor an overwrite may take the last space from producers.
   uint64_t free = UINT64_MAX;
   (void)store_.fs().FreeBytes(store_.options().directory, &free);
-  if (marked != 0 || free / 2 <= first.disk_bytes() - std::min(first.disk_bytes(), dead_bytes))
-    return FreeInPlace(*group, first, plan.first_index);
+  const bool copy_fits = marked == 0 && free / 2 > live_bytes;
+  if (!prefers_copy || !copy_fits) {
+    const bool may_write = marked == 0 && !plan.packs && !store_.LacksHeadroom(0);
+    const int error = ErasePrefixInPlace(*group, *plan.sources.front(), plan.first_index, may_write);
+    if (error == 0 || !copy_fits || store_.fatal()) return error;
+  }
   if (const int error = store_.RemoveDeadFiles(group)) return store_.FlushFailed(error, group->directory);
   SegmentPtr copy;
   int error = store_.WriteCopy(*group, plan, &copy);
@@ -126,20 +216,73 @@ int Eraser::ErasePrefix(const GroupPtr& group) {
   return error;
 }
 
-// Never returns 0, because the copy remains to be made.
-int Eraser::FreeInPlace(Group& group, const Segment& first, uint64_t first_index) {
+// Without `may_write` it only frees whole folios, and never returns 0, because the rest remains to be erased.
+int Eraser::ErasePrefixInPlace(Group& group, const Segment& first, uint64_t first_index, bool may_write) {
   SegmentReader reader;
   Row row;
   FilePtr log;
   if (const int error = reader.Open(store_.fs(), first)) return error;
   if (const int error = reader.ReadRow(first_index, &row)) return error;
   if (const int error = store_.fs().Open(first.path + ".log", false, &log)) return error;
-  {
-    // A read from before the truncation may meet the hole. A new description makes it look again.
-    const std::scoped_lock lock(group.mutex);
-    if (!group.segments.empty()) group.segments.front() = std::make_shared<Segment>(*group.segments.front());
+  const auto hole_bytes = [&] { return std::min(log->LeadingHoleBytes(), row.stored_at); };
+  Redescribe(group, first, hole_bytes());
+  if (may_write && HasOnlyZeros(*log, hole_bytes(), row.stored_at)) return 0;
+  if (!IsBacked(reader, *log, row)) return EBADMSG;
+  int error = 0;
+  if (may_write) {
+    if (FatalIfFailed(first.unsynced ? log->WriteBack(0, 0) : 0, first) != 0) return EIO;
+    error = log->ZeroPrefix(row.stored_at);
+    if (error != EOPNOTSUPP && FatalIfFailed(log->SyncData(), first) != 0) return EIO;
+  } else {
+    error = log->FreePrefix(row.stored_at) == ETXTBSY ? ETXTBSY : ENOSPC;
   }
-  return log->FreePrefix(row.stored_at) == EAGAIN ? EAGAIN : ENOSPC;
+  Redescribe(group, first, hole_bytes());
+  return error;
+}
+
+int Eraser::EraseLeftovers(const GroupPtr& group) {
+  std::unique_lock lock(group->mutex);
+  if (group->leftovers.empty() || group->end != Group::End::kNone) return 0;
+  lock.unlock();
+  // The entries that follow mostly replace the leftovers, which saves a write.
+  if (bool again = false; const int error = store_.WriteTail(group, &again))
+    return store_.FlushFailed(error, group->directory);
+  lock.lock();
+  const std::set<std::string> paths = std::exchange(group->leftovers, {});
+  std::vector<SegmentPtr> segments = group->segments;
+  lock.unlock();
+  std::erase_if(segments, [&](const SegmentPtr& segment) { return !paths.contains(segment->path); });
+  int error = CoverChanges(*group);
+  if (error != 0 && !IsFull(error)) (void)store_.FlushFailed(error, store_.mark_.path());
+  for (size_t i = 0; i < segments.size() && error == 0; ++i) error = EraseBehindEnd(*segments[i]);
+  if (error == 0) return 0;
+  lock.lock();
+  group->leftovers.insert(paths.begin(), paths.end());
+  return error;
+}
+
+// The file keeps its size, from which a start infers what damage has taken. A segment whose last entry is damaged has
+// no known end, and its repair writes a new file.
+int Eraser::EraseBehindEnd(const Segment& segment) {
+  SegmentReader reader;
+  Row last;
+  FilePtr log;
+  uint64_t size = 0;
+  if (const int error = reader.Open(store_.fs(), segment)) return error;
+  if (const int error = reader.ReadRow(segment.last_index(), &last)) return error == EBADMSG ? 0 : error;
+  if (const int error = store_.fs().Open(segment.path + ".log", false, &log)) return error;
+  if (const int error = log->Size(&size)) return error;
+  const uint64_t end = last.stored_at + last.meta.size - last.beside.size();
+  if (HasOnlyZeros(*log, end, size) || !IsBacked(reader, *log, last)) return 0;
+  if (store_.LacksHeadroom(size - end)) return ENOSPC;
+  const int error = WriteZeros(*log, end, size);
+  return FatalIfFailed(log->SyncData(), segment) != 0 ? EIO : error;
+}
+
+// A failed sync or write-back tells of lost pages, which may be those of live entries.
+int Eraser::FatalIfFailed(int sync_error, const Segment& segment) {
+  if (sync_error != 0) (void)store_.FlushFailed(SyncError(sync_error), segment.path + ".log");
+  return sync_error;
 }
 
 }  // namespace chronik_log_wal

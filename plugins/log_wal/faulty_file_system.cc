@@ -5,6 +5,8 @@
 #include <cerrno>
 #include <utility>
 
+#include "plugins/log_wal/zeros.h"
+
 namespace chronik_log_wal {
 
 constexpr uint64_t kBadBlockBytes = 4096;
@@ -89,6 +91,7 @@ class FaultyFile final : public File {
     disk_->allocated_ += zeros.size();
     return 0;
   }
+  int ZeroPrefix(uint64_t end) override { return disk_->quirks.lacks_holes ? EOPNOTSUPP : WriteZeros(*this, 0, end); }
   int Truncate(uint64_t size) override {
     const std::scoped_lock lock(disk_->mutex_);
     bool torn = false;

@@ -80,6 +80,7 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   uint64_t BytesWritten() const;    // so far, counting every block of 4 KiB that a write touched
   struct Quirks {
     std::atomic<bool> refuses_segment_removal{false};
+    std::atomic<bool> lacks_holes{false};
     std::atomic<bool> copies_on_write{false};       // an overwrite needs free space too
     std::atomic<uint64_t> free_bytes_for_names{0};  // making or renaming a file needs so much, as on XFS
   } quirks;

@@ -44,8 +44,11 @@ class File {
   virtual int ReadAt(uint64_t position, void* out, size_t size) = 0;
   // The same bytes without a copy, or none; see locked_mapping.h.
   virtual Buffer Map(uint64_t /*position*/, size_t /*size*/, Folios /*folios*/) { return {}; }
-  // See locked_mapping.h.
+  // See PunchFolios and PunchPrefix in locked_mapping.h.
   virtual int FreePrefix(uint64_t /*end*/) { return EOPNOTSUPP; }
+  virtual int ZeroPrefix(uint64_t /*end*/) { return EOPNOTSUPP; }
+  // The file begins with so many bytes that take no space and read as zeros.
+  virtual uint64_t LeadingHoleBytes() { return 0; }
   virtual int SyncData() = 0;  // fdatasync
   // Brings this part to the disk now, so that the next sync has less to do. Promises nothing by itself, but an error is
   // as final as one of a sync: that need not tell it again. Size 0: up to the end of the file.

@@ -40,6 +40,11 @@ bool IsHarmless(Group& group, const std::string& path) {
              });
 }
 
+// With the group's mutex held. Entries were written to the segment, and do not count.
+void NoteVoidWrite(Group& group, const Segment& segment, bool is_fresh) {
+  (is_fresh ? group.dead_files : group.leftovers).insert(segment.path);
+}
+
 }  // namespace
 
 int Store::AwaitFlusher(uint32_t lane) {
@@ -88,6 +93,7 @@ void Store::MakeRoomToStart(uint32_t lane) {
   for (JournalFile& file : retired_) {
     if (file.header.lane == lane && file.file->Truncate(file.ready) == 0) file.size = file.ready;
   }
+  (void)pool_.RemoveDiscarded();
   (void)RemoveDoomed(std::vector<std::string>(doomed_));
   (void)RemoveDropped();
 }
@@ -182,9 +188,10 @@ bool Store::IsStopping() {
   return stopping_;
 }
 
-// Lanes or memory would soon have to wait for the flusher.
+// Lanes or memory would soon have to wait for the flusher, or deleted entries would stay in the journal for too long.
 bool Store::FlushLags() const {
-  return retired_.size() > kJournalFilesPendingMax / 2 || tail_bytes_.load() > HurriedTailBytes();
+  return retired_.size() > kJournalFilesPendingMax / 2 || tail_bytes_.load() > HurriedTailBytes() ||
+         std::ranges::any_of(retired_, [this](const JournalFile& file) { return eraser_.IsLate(file); });
 }
 
 bool Store::FlushHurried() const {
@@ -203,8 +210,10 @@ int Store::FlushEach(size_t count, const std::function<int(size_t)>& step) {
 // What is written behind shares the disk with frames that clients wait for: as long as nothing presses, those have it
 // to themselves three quarters of the time.
 void Store::RestAfterWork(uint64_t begun_ns) {
-  const std::chrono::nanoseconds rest((host_.NowNs() - begun_ns) * kRestPerWork);
+  const uint64_t now_ns = host_.NowNs();
   std::unique_lock lock(flush_mutex_);
+  const uint64_t until_erasure_ns = eraser_.next_ns() - std::min(eraser_.next_ns(), now_ns);
+  const std::chrono::nanoseconds rest(std::min((now_ns - begun_ns) * kRestPerWork, until_erasure_ns));
   flush_wake_.wait_for(lock, rest, [&] { return FlushHurried(); });
 }
 
@@ -225,7 +234,7 @@ int Store::FlushOnce() {
     if (fatal()) return 0;
   }
   if (const int error = RemoveDropped()) return error;
-  if (!fatal()) eraser_.EraseNext();
+  if (!fatal()) eraser_.EraseDue();
   if (fatal()) return 0;
   if (file) {
     if (const int error = FlushFile(file)) return error;
@@ -416,7 +425,7 @@ int Store::WriteTail(const GroupPtr& group, bool* again) {
     bool dropped = false;
     {
       const std::scoped_lock lock(group->mutex);
-      if (fresh) group->dead_files.insert(segment->path);
+      NoteVoidWrite(*group, *segment, fresh);
       dropped = group->changes != changes;
     }
     if (dropped) RemoveSoon(group->id);          // it is in the way: the next attempt writes other entries
@@ -430,7 +439,7 @@ int Store::WriteTail(const GroupPtr& group, bool* again) {
     // A suffix or everything was dropped meanwhile: what was written does not count, and a file that is no segment must
     // go before the journal files that say so, or a restart would take it for one.
     if (group->changes != changes) {
-      if (fresh) group->dead_files.insert(segment->path);
+      NoteVoidWrite(*group, *segment, fresh);
       return 0;
     }
     // The tail may have lost a suffix of these entries without a change of segments.
@@ -439,7 +448,7 @@ int Store::WriteTail(const GroupPtr& group, bool* again) {
       ++still;
     }
     if (still != entries.size()) {
-      if (fresh) group->dead_files.insert(segment->path);
+      NoteVoidWrite(*group, *segment, fresh);
       return 0;
     }
     for (const Entry& entry : entries) written += entry.meta.size;

@@ -27,14 +27,14 @@ class GapWorkload {
   bool Live(int steps, uint64_t cut) {
     disk_->CrashAfter(cut);
     {
-      Options options = EarlyOptions();
+      Options options = Below(4) == 0 ? EarlyOptions() : Erasing(EarlyOptions());
+      disk_->quirks.lacks_holes = Below(3) == 0;
       options.segment_bytes = 4 << 10;
       StoreRig rig(disk_, options);
       Failure started = rig.Start();
       if (started.ok()) started = rig.Open(1, static_cast<uint32_t>(Below(2)));
       EXPECT_TRUE(started.ok() || disk_->crashed()) << started.message;
       bool works = started.ok() && Verify(rig);
-      if (works) rig.SetPolicy(1, {sizeof(chr_log_policy), 0, 0, 0, Below(2)});
       for (; works && steps > 0; --steps) works = Step(rig) && (steps % 8 != 0 || Verify(rig));
       disk_->Crash();
     }

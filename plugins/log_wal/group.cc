@@ -136,6 +136,7 @@ void Group::DropRowsFrom(uint64_t from, const Cut& cut) {
     auto shorter = std::make_shared<Segment>(*segments.back());
     ShortenTo(*shorter, from, cut);
     if (cut.next_offset >= 0) shorter->next_offset = cut.next_offset;
+    leftovers.insert(shorter->path);
     segments.back() = std::move(shorter);
   }
 }

@@ -53,6 +53,7 @@ class Group {
   uint64_t changes = 0;     // counts drops of suffixes and resets: a flush that raced one is void
   uint64_t rewrites = 0;    // counts segments that a rewrite replaced
   std::set<std::string> dead_files;  // segments that are no part of the log any more
+  std::set<std::string> leftovers;   // segments whose `.log` may have payloads behind its last entry
   std::string damage;                // found while replaying; the group cannot be opened
   bool lost_entries = false;         // the start has found entries that fail when they are read
   chr_log_policy policy{};
@@ -73,7 +74,7 @@ class Group {
   Mutex append_mutex;
   struct Rewriting {
     Mutex mutex;                     // taken before all others, by whoever copies segments
-    std::atomic<bool> waits{false};  // for `append_mutex`; the lane then leaves it alone
+    std::atomic<bool> waits{false};  // for `append_mutex`, as may the eraser; the lane then leaves it alone
     uint64_t sealed_index = 0;  // a replay takes no payload up to here from the journal; guarded by the group's `mutex`
   } rewriting;
   std::atomic<uint64_t> bytes_to_cache{0};  // see BulkIo::kAuto; set by reads of segments, used up by the lane

@@ -41,11 +41,6 @@ int JournalFile::AllocateUpTo(uint64_t end) {
   return 0;
 }
 
-void JournalPool::AddFound(std::vector<std::string> paths) {
-  const std::scoped_lock lock(mutex_);
-  for (std::string& path : paths) free_.push_back({std::move(path), nullptr});
-}
-
 void JournalPool::AddLane() {
   const std::scoped_lock lock(mutex_);
   ++lanes_;
@@ -148,15 +143,16 @@ int JournalPool::Fill(FreeFile* out) {
   return 0;
 }
 
-int JournalPool::DiscardUsed() {
-  {
-    const std::scoped_lock lock(mutex_);
-    ++epoch_;
-    std::erase_if(free_, [this](const FreeFile& file) {
-      if (file.used_since < epoch()) discarded_.push_back(file.path);
-      return file.used_since < epoch();
-    });
-  }
+void JournalPool::DiscardUsed() {
+  const std::scoped_lock lock(mutex_);
+  ++epoch_;
+  std::erase_if(free_, [this](const FreeFile& file) {
+    if (file.used_since < epoch()) discarded_.push_back(file.path);
+    return file.used_since < epoch();
+  });
+}
+
+int JournalPool::RemoveDiscarded() {
   std::erase_if(discarded_, [this](const std::string& path) { return store_.fs().Remove(path) == 0; });
   return discarded_.empty() ? 0 : EBUSY;
 }
@@ -177,8 +173,7 @@ int JournalPool::GiveBack(const JournalFile& file) {
   if (const int error = fs.SyncDirectory(store_.journal_directory())) return error;
   if (name.empty()) return 0;
   const std::scoped_lock lock(mutex_);
-  // Recovery had opened its own for reading, through the page cache.
-  free_.push_back({std::move(name), file.header.run == store_.run() ? file.file : nullptr, file.used_since});
+  free_.push_back({std::move(name), file.file, file.used_since});
   return 0;
 }
 

@@ -21,7 +21,8 @@ class JournalPool {
  public:
   explicit JournalPool(Store& store) : store_(store) {}
 
-  void AddFound(std::vector<std::string> paths);  // of an earlier run
+  // The free files of an earlier run, which may hold deleted entries.
+  void DiscardFound(std::vector<std::string> paths) { discarded_ = std::move(paths); }
   void AddLane();
   // The size of the next file of a lane that has written so much and holds so many groups: journal_file_bytes, or less.
   uint64_t FileBytesFor(uint64_t written_bytes, size_t groups, uint64_t reserve);
@@ -36,15 +37,16 @@ class JournalPool {
   }
   // What it held is elsewhere. An errno.
   int GiveBack(const JournalFile& file);
-  // Begins a new epoch: files with frames of an earlier one are removed instead of recycled. An errno.
-  int DiscardUsed();
+  // Begins a new epoch: files with frames of an earlier one are removed instead of recycled.
+  void DiscardUsed();
+  int RemoveDiscarded();  // an errno
   uint64_t epoch() const { return epoch_.load(); }
   void Stop() { stopping_.store(true); }  // preparing ends soon
 
  private:
   struct FreeFile {
     std::string path;
-    FilePtr file;  // stays open, so that a lane needs no new descriptor; null if an earlier run left it
+    FilePtr file;  // stays open, so that a lane needs no new descriptor
     uint64_t used_since = 0;
   };
 
@@ -59,7 +61,7 @@ class JournalPool {
   size_t lanes_ = 0;
   size_t asked_ = 0;  // for files that were not taken yet
   bool preparing_ = false;
-  std::atomic<uint64_t> epoch_{0};
+  std::atomic<uint64_t> epoch_{1};  // 0 stands for all earlier runs
   std::atomic<bool> stopping_{false};
 };
 

@@ -35,6 +35,13 @@ bool MustSync(const Lane::Operation& operation) {
   return votes || !operation.group->OnlyGrowsBy(operation.record);
 }
 
+// With the group's mutex held, before the record is applied.
+bool DeletesEntries(const Group& group, const Record& record) {
+  if (record.type == RecordType::kAppend) return !record.creates && !group.OnlyGrowsBy(record);
+  return record.type == RecordType::kTruncatePrefix || record.type == RecordType::kReset ||
+         record.type == RecordType::kDestroy;
+}
+
 }  // namespace
 
 Lane::~Lane() { Stop(); }
@@ -127,7 +134,7 @@ void Lane::RenewFile(const std::vector<Operation>& round) {
   if (store_.fatal() || !(erases || outdated)) return;
   if (journal_.Rotate(0, journal_.ReserveBytes(), !erases).status >= 0 || !erases) return;
   if (!store_.fatal()) journal_.RetireIntoReserve();  // this file may hold the space that another lane lacks
-  store_.eraser().EraseAfter(store_.options().erase_delay_ns, {EraseSchedule::Kind::kJournal});
+  store_.eraser().EraseAfter(store_.eraser().period_ns(), {EraseSchedule::Kind::kJournal});
 }
 
 // A start checks unsynced payloads where their frames name them. So a frame after which files may change must itself
@@ -375,6 +382,7 @@ void Lane::ApplyRound(std::vector<Operation>& round, chr_status outcome) {
     }
     if (operation.status < 0 || !operation.has_record) continue;
     bool dropped = false;
+    bool deletes = false;
     {
       Cut cut;
       const auto lock = store_.LockToApply(group, operation.record, &cut);
@@ -382,6 +390,7 @@ void Lane::ApplyRound(std::vector<Operation>& round, chr_status outcome) {
         store_.mark().Note(journal_.durable());
         if (operation.record.type != RecordType::kLeave) group.changed_at = journal_.durable().sequence;
       }
+      deletes = DeletesEntries(group, operation.record);
       tail_bytes -= group.tail_bytes;
       const uint64_t changes = group.changes;
       group.Apply(operation.record, cut);
@@ -391,10 +400,8 @@ void Lane::ApplyRound(std::vector<Operation>& round, chr_status outcome) {
       operation.last_index = group.state.last_index;
     }
     if (dropped) store_.RemoveSoon(group.id);
-    const RecordType type = operation.record.type;
-    if (type == RecordType::kTruncatePrefix || type == RecordType::kReset || type == RecordType::kDestroy)
-      store_.eraser().NoteDeletion(group, full_ || store_.shortage_.load());
-    if (type == RecordType::kDestroy) store_.Destroyed(operation.group);
+    if (deletes) store_.eraser().NoteDeletion(group, full_ || store_.shortage_.load());
+    if (operation.record.type == RecordType::kDestroy) store_.Destroyed(operation.group);
   }
   store_.AddTailBytes(tail_bytes);
 }

@@ -2,7 +2,6 @@
 #include "plugins/log_wal/locked_mapping.h"
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -11,8 +10,11 @@
 #include <algorithm>
 #include <atomic>
 #include <cerrno>
+#include <chrono>
 #include <memory>
+#include <thread>
 #include <utility>
+#include <vector>
 
 namespace chronik_log_wal {
 namespace {
@@ -72,6 +74,43 @@ struct Mapping : chr_owner {
   uint64_t position = 0;  // of `address` in the file
 };
 
+// The lock belongs to the open file, and does not wait. An errno; ETXTBSY if another open file has the range.
+int LockRange(int fd, int16_t type, uint64_t position, uint64_t size) {
+  struct flock range{};
+  range.l_type = type;
+  range.l_whence = SEEK_SET;
+  range.l_start = static_cast<off_t>(position);
+  range.l_len = static_cast<off_t>(size);
+  if (::fcntl(fd, F_OFD_SETLK, &range) == 0) return 0;
+  return errno == EAGAIN || errno == EACCES ? ETXTBSY : errno;
+}
+
+int Punch(int fd, uint64_t end) {
+  return ::fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, static_cast<off_t>(end)) == 0 ? 0 : errno;
+}
+
+// `position` is the beginning of a page. True also if it cannot be told.
+bool HasCachedPages(int fd, uint64_t position, size_t size) {
+  void* const address = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, fd, static_cast<off_t>(position));
+  if (address == MAP_FAILED) return true;
+  const auto page = static_cast<size_t>(::sysconf(_SC_PAGESIZE));
+  std::vector<unsigned char> pages((size + page - 1) / page);
+  const bool is_known = ::mincore(address, size, pages.data()) == 0;
+  ::munmap(address, size);
+  return !is_known || std::ranges::any_of(pages, [](unsigned char state) { return (state & 1U) != 0; });
+}
+
+// Linux evicts no page to which anything refers. A read that is in progress refers to it too, but only for a moment.
+bool EvictEdge(int fd, uint64_t edge, uint64_t end) {
+  constexpr int kAttempts = 3;
+  for (int attempt = 0; attempt < kAttempts; ++attempt) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(attempt));
+    ::posix_fadvise(fd, static_cast<off_t>(edge), static_cast<off_t>(FolioBytesMax()), POSIX_FADV_DONTNEED);
+    if (!HasCachedPages(fd, edge, end - edge)) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 Buffer MapLocked(int fd, uint64_t position, size_t size, Folios folios) {
@@ -80,7 +119,7 @@ Buffer MapLocked(int fd, uint64_t position, size_t size, Folios folios) {
       std::cmp_greater(position + size + FolioBytesMax(), file.st_size))
     return {};
   // The mapping keeps the open file, and with it this lock.
-  if (::flock(fd, LOCK_SH | LOCK_NB) != 0) return {};
+  if (LockRange(fd, F_RDLCK, position, size) != 0) return {};
   const size_t skipped = position % static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
   auto mapping = std::make_unique<Mapping>();
   mapping->size = skipped + size;
@@ -95,12 +134,24 @@ Buffer MapLocked(int fd, uint64_t position, size_t size, Folios folios) {
   return Buffer(chr_buf{data, size, mapping.release()});
 }
 
-int PunchPrefix(int fd, uint64_t end) {
-  const auto size = static_cast<off_t>(end - end % FolioBytesMax());
+int PunchFolios(int fd, uint64_t end) {
+  const uint64_t size = end - end % FolioBytesMax();
   if (size == 0) return 0;
-  if (::flock(fd, LOCK_EX | LOCK_NB) != 0) return errno;
-  const int error = ::fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, size) == 0 ? 0 : errno;
-  ::flock(fd, LOCK_UN);
+  if (const int error = LockRange(fd, F_WRLCK, 0, size)) return error;
+  const int error = Punch(fd, size);
+  (void)LockRange(fd, F_UNLCK, 0, size);
+  return error;
+}
+
+int PunchPrefix(int fd, uint64_t end) {
+  const uint64_t edge = end - end % FolioBytesMax();
+  if (const int error = PunchFolios(fd, end); error != 0 || edge == end) return error;
+  struct stat file{};
+  if (::fstat(fd, &file) != 0) return errno;
+  if (const int error = LockRange(fd, F_WRLCK, edge, FolioBytesMax())) return error;
+  const bool was_never_mapped = std::cmp_less(file.st_size, kMappedBytesMin);
+  const int error = was_never_mapped || EvictEdge(fd, edge, end) ? Punch(fd, end) : ETXTBSY;
+  (void)LockRange(fd, F_UNLCK, edge, FolioBytesMax());
   return error;
 }
 

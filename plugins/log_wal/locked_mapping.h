@@ -19,7 +19,11 @@ namespace chronik_log_wal {
 Buffer MapLocked(int fd, uint64_t position, size_t size, Folios folios);
 
 // Frees the disk space of the whole folios before `end`, which then read as zeros. Pages that a socket still refers to
-// keep their bytes. An errno; EAGAIN while any part of the file is mapped.
+// keep their bytes. An errno; ETXTBSY while one of those folios is mapped.
+int PunchFolios(int fd, uint64_t end);
+
+// The same for every byte before `end`. The folio at the edge is changed in place, so it must be clean, and the result
+// is also ETXTBSY if it cannot be evicted: a socket may still be sending it, and would send zeros.
 int PunchPrefix(int fd, uint64_t end);
 
 // Where a slice of such a Buffer is in its file (LS-34). False for other bytes, and if descriptors were short.

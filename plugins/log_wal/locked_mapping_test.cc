@@ -5,14 +5,17 @@
 
 #include <gtest/gtest.h>
 #include <sys/resource.h>
+#include <sys/sendfile.h>
 #include <unistd.h>
 
+#include <array>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <memory>
 
 #include "plugins/log_wal/store_rig.h"
+#include "plugins/log_wal/zeros.h"
 
 namespace chronik_log_wal {
 namespace {
@@ -91,13 +94,50 @@ TEST_F(LockedMappingTest, APrefixIsFreedOnlyOnceNothingIsMapped) {
   Buffer payload = ReadSegment(1, 8).at(0).payload;
   FilePtr log;
   ASSERT_EQ(rig_->store().fs().Open(segment_.path + ".log", false, &log), 0);
-  EXPECT_EQ(log->FreePrefix(15 * kEntryBytes), EAGAIN);
+  EXPECT_EQ(log->FreePrefix(15 * kEntryBytes), ETXTBSY);
   payload = Buffer();
   const int freed = log->FreePrefix(15 * kEntryBytes);
   if (freed == EOPNOTSUPP) GTEST_SKIP() << "this file system has no holes";
   EXPECT_EQ(freed, 0);
   EXPECT_EQ(Read(1), CHR_E_CORRUPT);
   EXPECT_EQ(Read(16), CHR_OK);
+}
+
+TEST_F(LockedMappingTest, AMappingBehindThePrefixDoesNotKeepIt) {
+  const Buffer payload = ReadSegment(7, 8).at(0).payload;
+  FilePtr log;
+  ASSERT_EQ(rig_->store().fs().Open(segment_.path + ".log", false, &log), 0);
+  const int freed = log->FreePrefix(6 * kEntryBytes);
+  if (freed == EOPNOTSUPP) GTEST_SKIP() << "this file system has no holes";
+  EXPECT_EQ(freed, 0);
+  EXPECT_EQ(log->ZeroPrefix(6 * kEntryBytes), ETXTBSY) << "the folio at the edge is mapped";
+  EXPECT_EQ(Read(6), CHR_OK);
+}
+
+// A pipe refers to the file's pages as a socket does after sendfile.
+TEST_F(LockedMappingTest, BytesThatAreStillBeingSentAreNeverZeroed) {
+  constexpr size_t kSentBytes = 4096;
+  FilePtr log;
+  ASSERT_EQ(rig_->store().fs().Open(segment_.path + ".log", false, &log), 0);
+  std::array<int, 2> pipe{};
+  ASSERT_EQ(::pipe(pipe.data()), 0);
+  {
+    const Buffer payload = ReadSegment(1, 8).at(0).payload;
+    chr_log_location at{};
+    ASSERT_TRUE(LocateMapped(payload.abi(), &at));
+    auto position = static_cast<off_t>(at.position);
+    ASSERT_EQ(::sendfile(pipe[1], at.fd, &position, kSentBytes), static_cast<ssize_t>(kSentBytes));
+  }
+  (void)log->ZeroPrefix(kEntryBytes);
+  std::string sent(kSentBytes, '\0');
+  EXPECT_EQ(::read(pipe[0], sent.data(), kSentBytes), static_cast<ssize_t>(kSentBytes));
+  EXPECT_TRUE(log_.entries[0].payload.starts_with(sent));
+  for (const int fd : pipe) ::close(fd);
+
+  if (log->ZeroPrefix(kEntryBytes) != 0) GTEST_SKIP() << "this file system has no holes, or evicts no pages";
+  EXPECT_TRUE(HasOnlyZeros(*log, 0, kEntryBytes));
+  EXPECT_GT(log->LeadingHoleBytes(), 0U);
+  EXPECT_EQ(Read(2), CHR_OK);
 }
 
 TEST_F(LockedMappingTest, AMappedPayloadIsLocatedInItsFileUntilItIsReleased) {

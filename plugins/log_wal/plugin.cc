@@ -66,9 +66,9 @@ const chr_option kOptions[] = {
      0},
     {"segment_size", "bytes", "128MiB", "1MiB..8GiB",
      "Size at which a partition's segment file is closed and a new one begun, unless segment.bytes is smaller.", 0},
-    {"erase_delay", "duration", "1m", "1s..24h",
-     "Deleted records leave all files within their topic's segment.ms, or within this time if it is longer. Each "
-     "erasure replaces the journal's files, and syncs every partition that was written.",
+    {"erase_delay", "duration", "5m", "1s..24h",
+     "The time within which deleted records leave all files, whatever has deleted them. While records are deleted, the "
+     "journal's files are replaced twice in this time, which syncs every partition that was written.",
      0},
     {"sync", "enum:always,interval", "always", nullptr,
      "always: an operation completes after fdatasync. interval: after the write; a power cut loses up to "
@@ -243,9 +243,9 @@ chr_status Locate(void*, const chr_buf* payload, chr_log_location* out) noexcept
   return LocateMapped(*payload, out) ? CHR_OK : CHR_E_NOT_FOUND;
 }
 
-void SetPolicy(void* self, chr_log_group* group, const chr_log_policy* policy) noexcept {
+void SetPolicy(void* /*self*/, chr_log_group* group, const chr_log_policy* policy) noexcept {
   (void)Guard(nullptr, [&] {
-    Of(self).SetPolicy(group, *policy);
+    Store::SetPolicy(group, *policy);
     return CHR_OK;
   });
 }

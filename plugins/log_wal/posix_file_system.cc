@@ -84,7 +84,9 @@ class PosixFile : public File {
     return 0;
   }
   Buffer Map(uint64_t position, size_t size, Folios folios) override { return MapLocked(fd_, position, size, folios); }
-  int FreePrefix(uint64_t end) override { return PunchPrefix(fd_, end); }
+  int FreePrefix(uint64_t end) override { return PunchFolios(fd_, end); }
+  int ZeroPrefix(uint64_t end) override { return PunchPrefix(fd_, end); }
+  uint64_t LeadingHoleBytes() override { return static_cast<uint64_t>(std::max<off_t>(::lseek(fd_, 0, SEEK_DATA), 0)); }
   int SyncData() override { return ::fdatasync(fd_) == 0 ? 0 : errno; }
   int WriteBack(uint64_t position, uint64_t size) override {
     constexpr unsigned kWriteAndWait = SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;

@@ -40,12 +40,12 @@ Failure Recovery::Run() {
   store_.mark_.Found(ends);
   store_.run_ = run + 1;
   store_.next_number_ = number_max_ + 1;
-  store_.pool_.AddFound(std::move(free_files_));
+  store_.pool_.DiscardFound(std::move(free_files_));
   store_.doomed_.assign(doomed_.begin(), doomed_.end());
   for (FoundJournal& found : files_) {
     found.file.ready = found.end;
     found.file.used_since = 0;
-    // Others are used again. What is left of short lives may be many files, each with room for much more than it holds.
+    // What is left of short lives may be many small files, each with room for much more than it holds.
     if (found.file.size < store_.options().journal_file_bytes && found.file.file->Truncate(found.end) == 0)
       found.file.size = found.end;
     store_.RetireJournalFile(found.file);
@@ -534,7 +534,9 @@ Failure Recovery::LoadSegments(const GroupPtr& group) {
       error = loader.Load(std::min(group->state.last_index + 1, next != found.end() ? next->first : UINT64_MAX));
     while (segment->rows > 0 && at != next && at->first <= segment->last_index()) ++at;
     if (error != 0) return Io("reading " + segment->path, error);
-    if (segment->rows > 0 && segment->last_index() >= group->state.first_index) group->segments.push_back(segment);
+    if (segment->rows == 0 || segment->last_index() < group->state.first_index) continue;
+    group->segments.push_back(segment);
+    if (loader.has_leftovers()) group->leftovers.insert(segment->path);
   }
   if (is_incomplete) AddMissingSegments(*group);
   unknown_terms_[group->id] = group->FinishLoading(std::move(runs));

@@ -231,11 +231,11 @@ void Store::MergeSegments(const GroupPtr& group, uint64_t last_gap) {
     uint64_t bytes = 0;
     for (const SegmentPtr& segment : group->segments) {
       if (!segment->closed || segment->first_index > last_gap) break;
-      bytes += segment->disk_bytes();
+      bytes += segment->file_bytes();
       if (plans.empty() || bytes > SegmentBytes(*group) / 2) {
         plans.push_back(
             {.sources = {}, .first_index = segment->first_index, .first_offset = segment->first_offset, .packs = true});
-        bytes = segment->disk_bytes();
+        bytes = segment->file_bytes();
       }
       plans.back().sources.push_back(segment);
     }

@@ -58,6 +58,7 @@ struct Segment {
   bool bounds_timestamps = false;  // in the rows that are added
   uint64_t log_bytes = 0;
   uint64_t packed_bytes = 0;  // of both files, if it is packed
+  uint64_t freed_bytes = 0;   // of the hole with which `.log` begins, as far as the eraser has seen it
   uint64_t begun_ns = 0;      // or loaded
   bool unsynced = false;
   bool fresh = false;        // its files' names are not synced yet
@@ -71,7 +72,8 @@ struct Segment {
   std::shared_ptr<const JournaledRows> journaled;  // during a start: these take the place of the rows in `.rix`
 
   uint64_t last_index() const { return first_index + rows + skipped - 1; }
-  uint64_t disk_bytes() const { return blocks ? packed_bytes : log_bytes + rows * kRowBytes; }
+  uint64_t file_bytes() const { return blocks ? packed_bytes : log_bytes + rows * kRowBytes; }
+  uint64_t disk_bytes() const { return file_bytes() - std::min(file_bytes(), freed_bytes); }
   int64_t timestamp_bound() const { return std::max(max_timestamp, older_timestamp ? older_timestamp->load() : -1); }
 };
 using SegmentPtr = std::shared_ptr<Segment>;

@@ -73,6 +73,12 @@ int SegmentLoader::Load(uint64_t end) {
   return error;
 }
 
+bool SegmentLoader::has_leftovers() const {
+  if (segment_.blocks) return is_shortened_;
+  const bool ends = log_file_bytes_ == segment_.log_bytes || log_file_bytes_ == AlignUp(segment_.log_bytes);
+  return !ends || stored_rows_ > segment_.rows;
+}
+
 // If the rows at the cut are damaged, the segment seems smaller than it is, because retention deletes what is too
 // large.
 int SegmentLoader::ShortenPacked(uint64_t end) {
@@ -80,6 +86,7 @@ int SegmentLoader::ShortenPacked(uint64_t end) {
     Cut cut;
     if (const int error = ReadCut(fs_, segment_, end, &cut); error != 0 && error != EBADMSG) return error;
     ShortenTo(segment_, end, cut);
+    is_shortened_ = true;
     segment_.next_offset = cut.next_offset;
   }
   for (size_t i = 0; i < packed_terms_.size() && packed_terms_[i].first_index < end; ++i) {

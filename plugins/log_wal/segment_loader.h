@@ -43,6 +43,8 @@ class SegmentLoader {
   bool lacks_packed_end() const { return segment_.blocks && segment_.rows == 0; }
   // Takes the entries below `end`. An offset of the segment is -1 if the row at that side is damaged.
   int Load(uint64_t end);
+  // After Load: the files go on behind the entries that it has taken.
+  bool has_leftovers() const;
 
  private:
   int ShortenPacked(uint64_t end);
@@ -59,6 +61,7 @@ class SegmentLoader {
   FilePtr rix_;
   uint64_t log_file_bytes_ = 0;
   uint64_t stored_rows_ = 0;
+  bool is_shortened_ = false;  // a packed segment
   bool counts_lost_payloads_ = false;
   std::vector<chr_log_term> packed_terms_;
   std::vector<Row> block_;  // of a packed segment whose end is damaged

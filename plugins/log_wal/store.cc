@@ -68,6 +68,12 @@ uint32_t Store::journal_version() const {
   return cluster_version_.load() >= kReferenceClusterVersion ? kReferenceFormatVersion : kBaseFormatVersion;
 }
 
+// `erase_ms` is not read: every group gets the store's minimum, erase_delay (LS-41).
+void Store::SetPolicy(chr_log_group* handle, const chr_log_policy& policy) {
+  const std::scoped_lock lock(handle->group->mutex);
+  std::memcpy(&handle->group->policy, &policy, std::min<size_t>(policy.struct_size, sizeof policy));
+}
+
 uint64_t Store::SegmentBytes(const Group& group) const {
   const uint64_t wanted = group.policy.segment_bytes;
   return wanted == 0 ? options_.segment_bytes : std::min(wanted, options_.segment_bytes);
@@ -141,11 +147,7 @@ Failure Store::Start(const chr_log_sink* sink) {
     return {CHR_E_IO, "writing " + mark_.path() + ": " + std::strerror(error), error};
   if (Failure filled = recovery.FillTails(); !filled.ok()) return filled;
   recovered_tail_bytes_ = tail_bytes_.load();
-  if (run_ > 1) {  // the last run may have deleted groups
-    constexpr uint64_t kHourNs = 3'600'000'000'000;
-    eraser_.EraseAfter(options_.erase_delay_ns, {EraseSchedule::Kind::kTrash});
-    eraser_.EraseAfter(std::max(kHourNs, options_.erase_delay_ns), {EraseSchedule::Kind::kJournal});
-  }
+  if (run_ > 1) eraser_.ResumeAfterStart();
   flusher_ = Thread([this] { RunFlusher(); });
   MergeLanes();
   return {};

@@ -66,7 +66,8 @@ struct Options {
   uint64_t sync_interval_ns = 0;
   uint64_t slow_sync_ns_max = 2'000'000'000;  // deferred appends wait for a background sync that takes longer
   uint64_t flush_retry_ns = 1'000'000'000;    // after a full disk
-  uint64_t erase_delay_ns = 60'000'000'000;   // the minimum of chr_log_policy.erase_ms
+  uint64_t erase_delay_ns = 300'000'000'000;  // deleted payloads leave all files within it
+  uint64_t erase_at_start_ns = 0;             // until the segments that a start has found are erased
   uint64_t headroom_bytes = 16ull << 20;      // see Store::LacksHeadroom
   uint64_t ballast_bytes = 0;                 // see Ballast
   uint64_t file_id_seed = 0;                  // 0: random
@@ -111,7 +112,7 @@ class Store {
   Failure Checkpoint(chr_log_group* group, chr_buf* out);
   void Stats(chr_log_stats* out);
   void SetClusterVersion(uint32_t version);
-  void SetPolicy(chr_log_group* handle, const chr_log_policy& policy) { eraser_.SetPolicy(*handle->group, policy); }
+  static void SetPolicy(chr_log_group* handle, const chr_log_policy& policy);
 
   // For lanes and readers.
   const HostView& host() const { return host_; }

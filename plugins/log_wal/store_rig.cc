@@ -110,6 +110,7 @@ FakeHost::FakeHost() {
   };
   task_.struct_size = sizeof task_;
   task_.mono_ns = [](const chr_host* host) noexcept {
+    ++Of(host).clock_reads_;
     return static_cast<uint64_t>(std::chrono::steady_clock::now().time_since_epoch().count()) +
            (Of(host).clock_ns_ += Of(host).clock_step_ns_);
   };
@@ -169,6 +170,7 @@ Options SmallOptions() {
   options.tail_bytes_max = 24 << 10;
   options.recovery_bytes_max = 32 << 10;
   options.flush_retry_ns = 1'000'000;
+  options.erase_at_start_ns = options.erase_delay_ns;  // segments stay as a test has left them
   return options;
 }
 
@@ -182,13 +184,18 @@ Options BulkOptions() {
 Options GapOptions() {
   Options options = BulkOptions();
   options.cluster_version = kGapClusterVersion;
-  options.erase_delay_ns = 1'000'000;
   return options;
 }
 
 Options EarlyOptions() {
   Options options = GapOptions();
   options.cluster_version = kEarlyClusterVersion;
+  return options;
+}
+
+Options Erasing(Options options) {
+  options.erase_delay_ns = 1'000'000;
+  options.erase_at_start_ns = 0;
   return options;
 }
 

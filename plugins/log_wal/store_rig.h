@@ -68,6 +68,8 @@ class FakeHost {
   // Whatever the store does takes so long from now on, by its clock.
   void EverythingTakes(std::chrono::nanoseconds step) { clock_step_ns_ = static_cast<uint64_t>(step.count()); }
   void AdvanceClock(std::chrono::nanoseconds by) { clock_ns_ += static_cast<uint64_t>(by.count()); }
+  // Every thread of the store reads the clock when it wakes up with a deadline.
+  uint64_t clock_reads() const { return clock_reads_; }
 
  private:
   void Work();
@@ -86,6 +88,7 @@ class FakeHost {
   bool stopping_ = false;
   std::atomic<uint64_t> clock_step_ns_{0};
   std::atomic<uint64_t> clock_ns_{0};  // ahead of the real one
+  std::atomic<uint64_t> clock_reads_{0};
   std::thread thread_;
 };
 
@@ -93,10 +96,12 @@ class FakeHost {
 Options SmallOptions();
 // The same at cluster version 2, with appends by reference from 1 KiB on.
 Options BulkOptions();
-// The same at cluster version 4, with deleted entries erased as soon as a policy asks for it.
+// The same at cluster version 4.
 Options GapOptions();
 // The same with early references.
 Options EarlyOptions();
+// These options with deleted entries erased at once.
+Options Erasing(Options options);
 
 class StoreRig {
  public:
@@ -123,7 +128,7 @@ class StoreRig {
   uint64_t Reset(uint64_t id, uint64_t index, uint64_t term, int64_t offset);
   uint64_t Checkpoint(uint64_t id, const std::string& blob);
   uint64_t Barrier(uint32_t lane);
-  void SetPolicy(uint64_t id, const chr_log_policy& policy) { store_->SetPolicy(handles_.at(id), policy); }
+  void SetPolicy(uint64_t id, const chr_log_policy& policy) { Store::SetPolicy(handles_.at(id), policy); }
   void SetHints(uint32_t flags) { hints_ = flags; }  // of all later operations
   chr_status refused() const { return refused_; }
 

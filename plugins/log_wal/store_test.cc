@@ -201,15 +201,13 @@ TEST_F(StoreTest, JournalFilesAreRecycledAndTheirOldFramesAreNotBelieved) {
 
 TEST_F(StoreTest, OldFramesBehindTheLastOneOfARecycledFileAreNotTakenForLaterOnes) {
   ASSERT_TRUE(rig_->Open(1).ok());
-  for (int i = 0; i < 100; ++i) Append(1, 1, 3000);
-  while (Frames(Journal().back()).size() <= 10) Append(1, 1, 3000);
-  const std::string used = disk_->Content(Journal().back());
-  rig_.reset();
-  disk_->Put("/data/journal/free-1", used);
-  for (const std::string& path : disk_->Files("/journal/free-")) disk_->Put(path, used);
-  Boot();
-  ASSERT_TRUE(rig_->Open(1, 0, false).ok());
-  Append(1, 1);
+  // Until the lane has just begun a recycled file.
+  const auto is_just_recycled = [&] {
+    const std::string last = Journal().back();
+    const std::vector<uint64_t> all = Frames(last);
+    return all.size() > 10 && LastFrame(last) == all[1];
+  };
+  while (!is_just_recycled()) Append(1, 1, 3000);
   const LogImage before = model_[1];
   Append(1, 1);
   disk_->Disconnect();  // a clean stop would tell that the last frame was whole
