@@ -19,7 +19,6 @@ struct Group {
   Log completed;
   size_t in_flight = 0;  // without rewrites
   bool failed = false;   // operations are cancelled until none is in flight (LS-18)
-  uint64_t erase_ms = 0;
 };
 
 struct Operation {

@@ -13,8 +13,8 @@ constexpr auto kOptions = std::to_array<chr_option>({
      0},
     {"max_inflight", "bytes", "16MiB", "1MiB..1GiB", "Bytes a lane takes before it pushes back.", 0},
     {"read_threads", "int", "4", "1..64", "Threads that read entries.", 0},
-    {"erase_time_min", "duration", "10m", nullptr,
-     "The shortest time within which deleted records leave all files. A topic that asks for less gets this.", 0},
+    {"erase_delay", "duration", "5m", "1s..24h",
+     "The time within which deleted records leave all files, whatever has deleted them.", 0},
 });
 
 constexpr chronik::sdk::PluginInfo kInfo{

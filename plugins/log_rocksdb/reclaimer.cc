@@ -30,10 +30,11 @@ constexpr double kGarbageShareMaxIfShort = 1.0 / 16;
 
 }  // namespace
 
-Reclaimer::Reclaimer(const sdk::Host& host, Database& database)
+Reclaimer::Reclaimer(const sdk::Host& host, Database& database, bool is_new)
     : host_(host),
       database_(database),
-      erase_ms_min_(static_cast<uint64_t>(host.GetInt("erase_time_min")) / kNsPerMs),
+      erase_delay_ms_(static_cast<uint64_t>(host.GetInt("erase_delay")) / kNsPerMs),
+      erase_at_ms_(is_new ? kNever : 0),
       thread_(sdk::StartThread([this] { Run(); })) {}
 
 Reclaimer::~Reclaimer() {
@@ -60,9 +61,8 @@ bool Reclaimer::IsDue() const {
 }
 
 // Half of the time is left for the pass itself.
-void Reclaimer::EraseWithin(uint64_t erase_ms) {
-  if (erase_ms == 0) return;
-  const uint64_t at_ms = host_.MonoNs() / kNsPerMs + std::max(erase_ms, erase_ms_min_) / 2;
+void Reclaimer::NoteDeletion() {
+  const uint64_t at_ms = host_.MonoNs() / kNsPerMs + erase_delay_ms_ / 2;
   const std::scoped_lock lock(mutex_);
   erase_at_ms_ = std::min(erase_at_ms_, at_ms);
 }

@@ -14,14 +14,15 @@ namespace chronik_log_rocksdb {
 
 class Reclaimer {
  public:
-  Reclaimer(const sdk::Host& host, Database& database);
+  // No deadline is stored, so a database that is not new is erased at once.
+  Reclaimer(const sdk::Host& host, Database& database, bool is_new);
   ~Reclaimer();
   Reclaimer(const Reclaimer&) = delete;
   Reclaimer& operator=(const Reclaimer&) = delete;
 
   void AddGarbage(uint64_t bytes) { garbage_bytes_ += bytes; }
-  // Makes all payloads that are deleted by now leave the files within this time; 0 asks for nothing. Does not block.
-  void EraseWithin(uint64_t erase_ms);
+  // Makes all payloads that are deleted by now leave the files within erase_delay. Does not block.
+  void NoteDeletion();
   // The size of the database as of the last second or pass. Does not block.
   uint64_t used_bytes() const { return used_bytes_; }
 
@@ -38,12 +39,12 @@ class Reclaimer {
 
   const sdk::Host& host_;
   Database& database_;
-  const uint64_t erase_ms_min_;
+  const uint64_t erase_delay_ms_;
   std::atomic<uint64_t> used_bytes_{0};
   std::atomic<uint64_t> garbage_bytes_{1};  // since the last pass; the previous run may have left some
   std::mutex mutex_;
   std::condition_variable wake_;
-  uint64_t erase_at_ms_ = kNever;  // on the monotonic clock
+  uint64_t erase_at_ms_;  // on the monotonic clock
   bool stopping_ = false;
   std::thread thread_;
 };

@@ -38,7 +38,7 @@ void Store::Start(sdk::LogSink sink) {
   readers_.Start(static_cast<size_t>(host_.GetInt("read_threads")));
   const std::scoped_lock lock(mutex_);
   database_ = database;
-  reclaimer_ = std::make_unique<Reclaimer>(host_, *database_);
+  reclaimer_ = std::make_unique<Reclaimer>(host_, *database_, database_->db().GetLatestSequenceNumber() == 0);
   for (const auto& [id, state] : states) {
     groups_[id].id = id;
     groups_[id].completed.state = state;
@@ -93,7 +93,7 @@ Group& Store::OpenGroup(uint64_t id, uint32_t lane, bool create) {
   const Log log = LogReader(*database_, id).Load();
   const std::scoped_lock lock(mutex_);
   Group& group = groups_[id];
-  return group = {.id = id, .lane = lane, .submitted = log.state.ends, .completed = log, .erase_ms = group.erase_ms};
+  return group = {.id = id, .lane = lane, .submitted = log.state.ends, .completed = log};
 }
 
 void Store::CloseGroup(Group& group) {
@@ -141,12 +141,8 @@ chr_status Store::Rewrite(Group& group, std::span<const chr_log_entry> entries, 
   return CHR_PENDING;
 }
 
-void Store::SetPolicy(Group& group, const chr_log_policy& policy) {
-  const auto lock = LockRunning();
-  // Payloads that were deleted under another policy, or before the start, may still be in the files.
-  if (std::exchange(group.erase_ms, policy.erase_ms) != policy.erase_ms && group.completed.state.ends.end_index > 1)
-    reclaimer_->EraseWithin(policy.erase_ms);
-}
+// Every group gets the store's minimum, erase_delay (LS-41), and no file belongs to one group.
+void Store::SetPolicy(Group& /*group*/, const chr_log_policy& /*policy*/) {}
 
 // Groups share all files, so each is charged in proportion to its payloads.
 chr_status Store::DiskBytes(Group& group, uint64_t& bytes) {
@@ -202,7 +198,7 @@ void Store::Publish(Round& round, uint64_t took_ns) {
     lanes_.at(operation.lane).bytes -= operation.bytes;
     if (operation.group == nullptr) continue;
     Group& group = *operation.group;
-    if (operation.deletes_entries) reclaimer_->EraseWithin(group.erase_ms);
+    if (operation.deletes_entries) reclaimer_->NoteDeletion();
     if (operation.op->opcode == kRewrite) continue;
     const bool ok = operation.result.status >= 0;
     group.failed = group.failed || !ok;

@@ -29,7 +29,7 @@ offsets_topic_partitions = 2
 state_topic_partitions = 2
 """
 STORE_SETTINGS = {"log_wal": 'journal_file_size = "1MiB"\ntail_memory = "1MiB"\nerase_delay = "1s"\n',
-                  "log_rocksdb": 'memtable_size = "1MiB"\nerase_time_min = "1s"\n'}
+                  "log_rocksdb": 'memtable_size = "1MiB"\nerase_delay = "1s"\n'}
 
 
 @dataclasses.dataclass(frozen=True)

@@ -16,7 +16,7 @@ cmake --build "$work/build" --parallel "$(nproc)" --target package
 
 "$work/prefix/bin/chronik-plugin-check" "$plugin"
 "$work/prefix/bin/chronik-log-store-conformance" --plugin "$plugin" --gtest_filter='Space.*:FullDisk.*:Gap*' \
-  --option memtable_size=1MiB --option erase_time_min=1s --erase-ms 1000
+  --option memtable_size=1MiB --option erase_delay=1s --erase-ms 1000
 "$work/prefix/bin/chronik-cluster-conformance" "$plugin" --option memtable_size=1MiB
 
 CHRONIK_TEST_OTHER_STORE=$plugin ctest --test-dir build/release -R '^store_moves_test$' --output-on-failure --no-tests=error
