@@ -171,6 +171,25 @@ TEST_F(GroupHostTest, SnapshotsRepeatATombstoneAcrossRestartsUntilItsRetentionEn
   EXPECT_EQ(tombstones_after_a_cut(), 0);
 }
 
+TEST_F(GroupHostTest, ADeletedOffsetLeavesTheLogWithoutFurtherCommits) {
+  const GroupId group = broker_.broker->on(kHome).groups.CoordinatorOf("g")->group;
+  for (int32_t first = 0; first < 1000; first += 125) Ask<groups::OffsetCommitReply>(Large(first, 7));
+  for (const bool restarts : {false, true}) {
+    const metadata::TopicPtr gone = broker_.CreateTopic("gone", 1);
+    ASSERT_EQ(Commit("gone", gone->id, 42), groups::GroupError::kNone);
+    const Offset behind_the_commit = broker_.broker->replica(group)->log_end_offset();
+    ASSERT_TRUE(Delete(*gone));
+    if (restarts) Restart();
+    broker_.threads.Advance(seconds(90));
+    EXPECT_GE(broker_.broker->replica(group)->first_offset(), behind_the_commit);
+  }
+  const Offset end = broker_.broker->replica(group)->log_end_offset();
+  Restart();
+  broker_.threads.Advance(seconds(600));
+  EXPECT_EQ(broker_.broker->replica(group)->log_end_offset(), end) << "a repeated tombstone causes no snapshot";
+  EXPECT_EQ(Committed("t", 999), 7);
+}
+
 TEST_F(GroupHostTest, ABurstWaitsUntilRaftTakesIt) {
   int committed = 0;
   for (int i = 0; i < 60; ++i) {

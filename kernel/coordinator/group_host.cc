@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <utility>
+#include <variant>
 
+#include "kernel/groups/record.h"
 #include "kernel/metadata/topic_restore.h"
 #include "kernel/records/batch.h"
 #include "kernel/records/builder.h"
@@ -157,6 +159,17 @@ void GroupHost::Serve(groups::Request request, Callback<groups::Response> done) 
         // A queued marker would end the transaction that was verified.
         appends_.empty() ? Admit(request, std::move(done)) : Ask(std::move(request), std::move(done));
       });
+}
+
+// Members come and go too often. The kernel cannot tell them from groups in the records of a feature's groups.
+bool GroupHost::IsWorthErasing(ByteView key) const {
+  const auto decoded = groups::DecodeRecord(key, std::nullopt);
+  if (!decoded.ok() || !decoded->has_value()) return decoded.ok();
+  const groups::Record& record = **decoded;
+  return std::holds_alternative<groups::OffsetRecord>(record) ||
+         std::holds_alternative<groups::ClassicGroupRecord>(record) ||
+         std::holds_alternative<groups::ConsumerGroupRecord>(record) ||
+         std::holds_alternative<groups::ShareGroupRecord>(record);
 }
 
 void GroupHost::Append(const groups::Append& append) {

@@ -47,6 +47,7 @@ class GroupHost final : public CoordinatorRuntime<GroupTraits> {
   bool Writes(const groups::Request& request) const override;
   void Serve(groups::Request request, Callback<groups::Response> done) override;
   void Append(const groups::Append& append) override;
+  bool IsWorthErasing(ByteView key) const override;
   void BeforeStep() override { coordinator_->TakesRecords(!partition_->writes_refused()); }
   void Respond(groups::Response response, Callback<groups::Response> done) override;
   void Hold(groups::Output& output) override;

@@ -2,7 +2,7 @@
 // When the log of a coordinator's partition is to be written anew. It gets a record batch for every change, most of
 // which only the next one of its key was interested in, and a new coordinator reads all of it. So once it is much
 // longer than what it says, the coordinator writes all that it knows once more, in portions, and what was before the
-// first one is deleted on every replica.
+// first one is deleted on every replica. A deletion makes a snapshot due as well, so that the deleted state goes.
 #pragma once
 
 #include <algorithm>
@@ -18,11 +18,14 @@ namespace chronik::coordinator {
 class LogRenewal {
  public:
   // The coordinator has read the log.
-  void Start(uint64_t log_bytes) {
-    *this = {};
-    bytes_ = log_bytes;
-  }
+  void Start(uint64_t log_bytes) { bytes_ = log_bytes; }
   void Appended(uint64_t bytes) { bytes_ += bytes; }
+  // The log holds state that was deleted, until a renewal that begins from now on has replaced it.
+  void NoteDeletion() { has_deleted_ = true; }
+  bool has_deleted() const { return has_deleted_; }
+  bool is_in_progress() const { return begin_.has_value(); }
+  // The next portion does not wait for the log to grow.
+  void Hurry() { due_ = 0; }
   // A portion is to be written: the one before is committed, and the log has grown since.
   bool IsDue(uint64_t committed) const { return !complete_ && committed >= last_ && bytes_ >= due_; }
   // It is written now, at the end of the log. True: it is the first.
@@ -31,6 +34,7 @@ class LogRenewal {
     if (is_first) {
       begin_ = log_end;
       bytes_ = 0;
+      has_deleted_ = false;
     }
     due_ = bytes_ + kBytesBetween;
     return is_first;
@@ -59,6 +63,7 @@ class LogRenewal {
   std::optional<Offset> begin_;  // of the renewal under way
   uint64_t last_ = 0;            // append of the last portion
   bool complete_ = false;
+  bool has_deleted_ = false;
 };
 
 }  // namespace chronik::coordinator

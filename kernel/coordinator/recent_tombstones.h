@@ -27,6 +27,9 @@ class RecentTombstones {
   RecentTombstones(const RecentTombstones&) = delete;
   RecentTombstones& operator=(const RecentTombstones&) = delete;
 
+  // Whether the record is a tombstone that no snapshot has repeated, so that the log still has the key's values.
+  static bool IsOriginal(const records::RecordView& record) { return !record.value && record.Headers().empty(); }
+
   // Takes every record of the log, in order. It has a key.
   void OnRecord(const records::BatchView& batch, const records::RecordView& record);
   // Returns the batches that repeat the tombstones within `retention`, and forgets the others.

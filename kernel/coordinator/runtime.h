@@ -9,6 +9,7 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -71,6 +72,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
         deferred_(executor, partition),
         tombstones_(tombstone_bytes),
         cutter_(executor, partition),
+        erase_timer_(executor),
         timer_(executor) {}
 
   // Sets coordinator_, and returns how to replay the log into it.
@@ -83,6 +85,8 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
   virtual void Serve(Request request, Callback<Response> done) = 0;
   // Calls Enqueue or EnqueueBatch.
   virtual void Append(const typename Traits::Append& append) = 0;
+  // Whether a tombstone of this key is worth a snapshot, which erases the key's values.
+  virtual bool IsWorthErasing(ByteView /*key*/) const { return false; }
   virtual void BeforeStep() {}
   // Takes the parts of the output that wait for a commit and are not responses.
   virtual void Hold(Output&) {}
@@ -170,15 +174,18 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
 
  private:
   enum class State : uint8_t { kIdle, kLoading, kServing, kUnreadable };
+  static constexpr std::chrono::seconds kEraseDelay{60};  // collects deletions, as a snapshot writes the whole state
+  static constexpr std::chrono::seconds kPortionInterval{1};
 
   void Load(bool after_failure) {
     state_ = State::kLoading;
     ++load_;
     committed_ = enqueued_ = 0;
+    renewal_ = {};
     CoordinatorReplay replay = CreateCoordinator();
     replay.on_record = [this, apply = std::move(replay.on_record)](const records::BatchView& batch,
                                                                    const records::RecordView& record) mutable {
-      tombstones_.OnRecord(batch, record);
+      NoteRecord(batch, record);
       return apply(batch, record);
     };
     loading_ = std::make_shared<CoordinatorLog>(executor_, *partition_, std::move(replay),
@@ -197,6 +204,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
     }
     state_ = State::kServing;
     renewal_.Start(partition_->log_bytes());
+    EraseLater();
     StartCoordinator();
   }
 
@@ -213,7 +221,11 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
     committed_ = std::max(committed_, sequence);
     Release();
     if (load == load_) appends_.OnCommitted(committed_);
-    if (load != load_ || repeating_ > 0) return;
+    if (load == load_) ContinueRenewal();
+  }
+
+  void ContinueRenewal() {
+    if (repeating_ > 0) return;
     if (const auto replaced = renewal_.OnCommitted(committed_, partition_->last_stable_offset()))
       cutter_.CutLater(*replaced);
     RenewLog();
@@ -243,13 +255,36 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
     CarryOut(std::move(output));
   }
 
+  void EraseLater() {
+    if (!renewal_.has_deleted() || erase_timer_.pending()) return;
+    erase_timer_.Start(kEraseDelay, [this] { deferred_.Run([this] { Erase(true); }); });
+  }
+
+  // Drives a snapshot to its end without the appends of clients, which would otherwise pace it.
+  void Erase(bool may_begin) {
+    const uint64_t load = load_;
+    if (renewal_.is_in_progress() || (may_begin && renewal_.has_deleted())) {
+      renewal_.Hurry();
+      if (appends_.empty()) ContinueRenewal();
+      if (load != load_) return;
+    }
+    if (!renewal_.is_in_progress()) return EraseLater();
+    erase_timer_.Start(kPortionInterval, [this] { deferred_.Run([this] { Erase(false); }); });
+  }
+
+  void NoteRecord(const records::BatchView& batch, const records::RecordView& record) {
+    tombstones_.OnRecord(batch, record);
+    if (RecentTombstones::IsOriginal(record) && IsWorthErasing(*record.key)) renewal_.NoteDeletion();
+  }
+
   void NoteTombstones(ByteView appended) {
     CoordinatorReplay note{[this](const records::BatchView& batch, const records::RecordView& record) {
-      tombstones_.OnRecord(batch, record);
+      NoteRecord(batch, record);
       return Status();
     }};
     Offset next;
     CHRONIK_CHECK(ReplayBatches(appended, note, &next).ok()) << "a coordinator's own batch cannot be read";
+    EraseLater();
   }
 
   // The coordinator has no sequences for these appends, so they take that of the append before them.
@@ -290,6 +325,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
     timer_.Cancel();
     timer_due_.reset();
     cutter_.Cancel();
+    erase_timer_.Cancel();
     tombstones_.Clear();
     repeating_ = 0;
     if (loading_) std::exchange(loading_, nullptr)->Cancel();
@@ -315,6 +351,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
   RecentTombstones tombstones_;
   size_t repeating_ = 0;  // the uncommitted batches of repeated tombstones, for which the snapshot waits
   PrefixCutter cutter_;
+  Timer erase_timer_;
   Timer timer_;
   std::optional<Instant> timer_due_;
 };
