@@ -264,8 +264,8 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      "604800000",
      "log.roll.ms",
      kHonoured,
-     "The longest time that a segment spans, and the time within which deleted records leave the disk. Also how old "
-     "the end of a compacted partition may be before it is compacted.",
+     "The longest time that a segment spans. Also how old the end of a compacted partition may be before it is "
+     "compacted.",
      {},
      1},
     ChronikOnly({"storage.class", ConfigType::kString, "default", kNoSynonym, kHonoured,

@@ -30,8 +30,6 @@ class ExpirySearch {
   // One at a time. `done` gets at most the last stable offset, and may run inside the call.
   void Run(Step step, Callback<Offset> done);
   bool running() const { return static_cast<bool>(done_); }
-  // The lowest timestamp that retention.ms keeps now. The topic must have that limit.
-  int64_t OldestRetained() const;
 
   void OnApplied(const log::Entry& entry);
   // Frees what is known of the entries that have left the log.
@@ -40,6 +38,8 @@ class ExpirySearch {
   void Forget();
 
  private:
+  // The lowest timestamp that retention.ms keeps now. The topic must have that limit.
+  int64_t OldestRetained() const;
   void FindByAge();
   void FindSegmentBySize();
   void CountInternal();

@@ -22,6 +22,8 @@ namespace {
 // A truncation may have to wait for another one, or for a follower.
 constexpr std::chrono::seconds kLocalRetentionRetry{1};
 constexpr std::chrono::milliseconds kMarkerCheck{20};
+// A log store has its own minimum, as the shipped ones have in erase_delay. This spares one that has none.
+constexpr uint64_t kEraseMs = 60'000;
 // Older nodes would report a last stable offset below the log start.
 constexpr metadata::ClusterVersion kDeletesOpenTransactionsVersion = 5;
 
@@ -155,14 +157,8 @@ void Retention::DeleteDisabledTier() {
 void Retention::OnSettings() {
   context_.retention.segments.NotePolicy(context_.settings);
   expiry_.Forget();
-  erases_at_once_ &= !context_.settings.retention_exact;
   SetStorePolicy();
   DeleteDisabledTier();
-}
-
-void Retention::SetErasesAtOnce(bool at_once) {
-  context_.retention.erases_at_once = at_once && KeepsState();
-  if (std::exchange(erases_at_once_, at_once) != at_once) SetStorePolicy();
 }
 
 // Files are closed by age so that they can expire as a whole. A log that never expires would only get more of them.
@@ -174,7 +170,7 @@ void Retention::SetStorePolicy() {
                                                  .reserved = 0,
                                                  .segment_bytes = static_cast<uint64_t>(settings.segment_bytes),
                                                  .segment_ms = expires ? segment_ms : 0,
-                                                 .erase_ms = erases_at_once_ ? 1 : segment_ms});
+                                                 .erase_ms = kEraseMs});
 }
 
 void Retention::FreeDeleted() {
@@ -211,34 +207,11 @@ void Retention::RetainFrom(Offset start) {
   MoveLogStart(start, [](const Status&) {});  // if it comes to nothing, the next look finds the same
 }
 
-// A segment has already outlived its retention by up to segment.ms and segment.bytes, so the store must not take as
-// long again to erase it. Other deletions may be small and frequent, and the store collects those.
+// The entry that holds the log start offset becomes the first one; a leader waits for followers that are in sync and
+// about to get what goes: it is tried again at every look and at every retention check. Others get a snapshot.
 void Retention::CutOff() {
   if (cutting_off_ || replica_.closing() || !NeedsCutOff()) return;
   cutting_off_ = true;
-  const metadata::TopicSettings& settings = context_.settings;
-  const bool too_large =
-      settings.retention_bytes >= 0 && std::cmp_greater(replica_.log_bytes(), settings.retention_bytes);
-  if (settings.retention_exact) return FindCut();
-  if (context_.state.log_start() == replica_.first_offset()) {  // it was truncated before a restart
-    SetErasesAtOnce(context_.retention.erases_at_once);
-    return FindCut();
-  }
-  if (too_large || settings.retention_ms < 0) {
-    SetErasesAtOnce(too_large);
-    return FindCut();
-  }
-  replica_.FindEntry(log::ReadBy::kTimestamp, 0, [this](const auto& first) {
-    cutting_off_ = !replica_.closing() && NeedsCutOff();  // a snapshot may have replaced the log
-    if (!cutting_off_) return;
-    SetErasesAtOnce(first.ok() && first->has_value() && (*first)->max_timestamp < expiry_.OldestRetained());
-    FindCut();
-  });
-}
-
-// The entry that holds the log start offset becomes the first one; a leader waits for followers that are in sync and
-// about to get what goes: it is tried again at every look and at every retention check. Others get a snapshot.
-void Retention::FindCut() {
   if (context_.state.log_start() >= replica_.high_watermark())
     return CutOffBefore(replica_.applied().index + 1, context_.state.log_start());
   const Offset start = context_.state.log_start();

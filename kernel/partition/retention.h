@@ -74,9 +74,7 @@ class Retention {
   void NoteTierEnd();
   void DeleteDisabledTier();
   void RetainFrom(Offset start);
-  void SetErasesAtOnce(bool at_once);
   void SetStorePolicy();
-  void FindCut();
   void CutOffBefore(LogIndex first, Offset start);
 
   PartitionContext& context_;
@@ -87,7 +85,6 @@ class Retention {
   ExpirySearch expiry_;
   Offset cut_off_{0};  // the log begins as late as this allows
   bool cutting_off_ = false;
-  bool erases_at_once_ = false;
   Timer local_retention_timer_;
   std::vector<Deletion> deletions_;  // that wait for markers
   Timer marker_timer_;

@@ -15,12 +15,11 @@ constexpr uint8_t kVersionWithRetention = 5;
 
 Bytes PrependRetentionState(const RetentionState& retention, Bytes checkpoint, bool all_can_read) {
   const bool has_gap = all_can_read && retention.forgotten_before != Offset(0);
-  if (retention.segments.empty() && retention.tier_end == Offset(0) && !retention.erases_at_once && !has_gap)
-    return checkpoint;
+  if (retention.segments.empty() && retention.tier_end == Offset(0) && !has_gap) return checkpoint;
   WireWriter out;
   out.Put(kVersionWithRetention);
   out.PutVarint(static_cast<uint64_t>(retention.tier_end.value));
-  out.Put(static_cast<uint8_t>(retention.erases_at_once));
+  out.Put(uint8_t{0});
   out.PutVarint(static_cast<uint64_t>(retention.forgotten_before.value));
   retention.segments.Encode(out);
   out.PutRaw(checkpoint.view());
@@ -32,7 +31,7 @@ Result<RetentionState> TakeRetentionState(ByteView& checkpoint) {
   WireReader in(checkpoint);
   if (in.Take<uint8_t>() != kVersionWithRetention) return retention;
   retention.tier_end = archive::TakeOffset(in);
-  retention.erases_at_once = in.Take<uint8_t>() != 0;
+  static_cast<void>(in.Take<uint8_t>());  // release 0.5.0 may have set it
   retention.forgotten_before = archive::TakeOffset(in);
   retention.segments = Segments::Decode(in);
   if (!in.ok()) return Error{ErrorCode::kCorrupt, "a checkpoint with invalid segments"};

@@ -15,14 +15,13 @@ struct RetentionState {
   // Local retention has released the segments before it to the tier, so remote.log.delete.on.disable may delete them.
   // Other records can be in the archive alone too, such as all of them after a forced recovery.
   Offset tier_end{0};
-  bool erases_at_once = false;  // the last truncation was a step of retention, which the store may still have to erase
   // The end of the last gap that came from another replica, which had forgotten producers by then. Those that are
   // known here by earlier batches alone may have had later ones in it.
   Offset forgotten_before{0};
 };
 
 // A partition's checkpoint is that of its PartitionState. Unless `retention` is empty, version:u8 = 5, tier_end:varint,
-// erases_at_once:u8, forgotten_before:varint and the segments come before it.
+// an unused u8, forgotten_before:varint and the segments come before it.
 // `forgotten_before` alone is stored only if `all_can_read` that format.
 Bytes PrependRetentionState(const RetentionState& retention, Bytes checkpoint, bool all_can_read = true);
 // Leaves the PartitionState in `checkpoint`. kCorrupt.

@@ -119,17 +119,16 @@ TEST_F(SegmentsTest, ACheckpointKeepsThem) {
   EXPECT_EQ(PrependRetentionState({}, state).text(), state.text());
   Add(100, 3);
   Add(1000, 4);
-  const Bytes checkpoint = PrependRetentionState({segments_, Offset(7), true, Offset(6)}, state);
-  EXPECT_EQ(checkpoint.text(), "\5\7\1\6\2\x0a\1\x64\4\1\xe8\7\5\5\0\1rest"s);
+  const Bytes checkpoint = PrependRetentionState({segments_, Offset(7), Offset(6)}, state);
+  EXPECT_EQ(checkpoint.text(), "\5\7\0\6\2\x0a\1\x64\4\1\xe8\7\5\5\0\1rest"s);
 
   ByteView rest = checkpoint;
   const auto taken = TakeRetentionState(rest);
   ASSERT_TRUE(taken.ok()) << taken.error();
   EXPECT_EQ(taken->segments, segments_);
   EXPECT_EQ(taken->tier_end, Offset(7));
-  EXPECT_TRUE(taken->erases_at_once);
   EXPECT_EQ(taken->forgotten_before, Offset(6));
-  EXPECT_EQ(PrependRetentionState({{}, Offset(0), false, Offset(6)}, state, false).text(), state.text());
+  EXPECT_EQ(PrependRetentionState({{}, Offset(0), Offset(6)}, state, false).text(), state.text());
   EXPECT_EQ(AsText(rest), state.text());
   EXPECT_TRUE(TakeRetentionState(rest)->segments.empty());
   for (size_t size = 1; size < checkpoint.size() - state.size(); ++size) {

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Goal: retention by whole segments keeps the bounds on erasing and on the disk, on every replica. Method: three nodes,
-and a segment.ms so long that only a prompt erasure meets the deadline."""
+and a search of their files."""
 
 import pathlib
 import time
