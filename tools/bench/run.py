@@ -35,6 +35,7 @@ BENCHMARKS = [
     Benchmark("cloud_disk", "the writes and flushes that a steady load costs a disk; needs root"),
     Benchmark("compare", "the main workloads beside Apache Kafka"),
     Benchmark("diagnostics", "the CPU time that diagnostics add to a request"),
+    Benchmark("erase", "the throughput that erasing costs under steady deletions"),
     Benchmark("failover", "the gaps in acknowledgements when a leader is killed"),
     Benchmark("figures", "throughput and latency of one node beside its disk; takes a directory on that disk", has_help=False),
     Benchmark("flame", "a flame graph of the broker during a workload; needs root"),
