@@ -151,7 +151,9 @@ class AgedCluster(Cluster):
         return sum(status.st_size for path, status in self.files("topic").items() if path.endswith("/checkpoint"))
 
     def underreported_bytes(self):
-        return max(0, sum(status.st_size for status in self.files("topic").values()) - self.client.reported_bytes())
+        """The hole that erasing leaves in a file takes no space."""
+        stored = sum(min(status.st_size, status.st_blocks * 512) for status in self.files("topic").values())
+        return max(0, stored - self.client.reported_bytes())
 
     def overreported_bytes(self):
         """Is exact only after a start, because the newest entries of a running node are only in the journal."""

@@ -57,7 +57,8 @@ class Erase(unittest.TestCase):
 
     def fetch(self, topic, offset):
         partition = {"partition": 0, "fetch_offset": offset, "partition_max_bytes": 1 << 20}
-        answer = self.client.ask("Fetch", 4, replica_id=-1, max_bytes=1 << 20, topics=[{"topic": topic, "partitions": [partition]}])
+        topics = [{"topic": topic, "partitions": [partition]}]
+        answer = self.client.ask("Fetch", 4, replica_id=-1, max_bytes=1 << 20, topics=topics)
         return answer["responses"][0]["partitions"][0]
 
     def set_configs(self, topic, configs):
