@@ -7,7 +7,7 @@
 #   archive/     the lease on the archive, and the metadata's copy in it
 #   main/        Controller, which owns the services and passes events to them; the start and the reports
 chronik_library(chronik_controller
-  SOURCES cluster_state.cc metadata_group.cc topic_rules.cc
+  SOURCES cluster_state.cc metadata_group.cc secret_eraser.cc topic_rules.cc
           membership/client_settings.cc membership/cluster_guard.cc membership/cluster_log.cc membership/floor_exchange.cc
           membership/membership.cc membership/metadata_client.cc membership/metadata_log.cc membership/node_identity.cc
           membership/peer_directory.cc membership/proposals.cc membership/stamp_exchange.cc membership/upgrades.cc

@@ -24,7 +24,14 @@ MetadataGroup::MetadataGroup(Executor& executor, log::LogStore& store, log::Tail
       ticks_(*options.ticks),
       cut_off_(cut_off),
       highest_version_(highest_version),
-      replica_(executor, store, cache, *this, std::move(options), std::move(opened)) {}
+      replica_(executor, store, cache, *this, std::move(options), std::move(opened)),
+      secret_eraser_(executor, replica_, image_) {}
+
+Status MetadataGroup::Start() {
+  CHRONIK_RETURN_IF_ERROR(replica_.Start());
+  secret_eraser_.Start();
+  return {};
+}
 
 void MetadataGroup::OnTicked() {
   if (ticks_.now() - aligned_ >= kTicksBetweenAligns) AlignMembers();
@@ -133,6 +140,7 @@ void MetadataGroup::Await(raft::EntryId id, Callback<Result<metadata::Effect>> d
 void MetadataGroup::Close(Task done) {
   for (auto& [id, waiter] : std::exchange(awaited_, {}))
     waiter(Error{ErrorCode::kShuttingDown, "the broker is shutting down; the outcome is unknown"});
+  secret_eraser_.Stop();
   replica_.Close(std::move(done));
 }
 
@@ -164,6 +172,7 @@ void MetadataGroup::Apply(const log::Entry& entry) {
   }
   const auto command = metadata::DecodeCommand(entry.body);
   if (!command.ok()) return StopApplying(command.error());
+  const metadata::ImagePtr before = image_;
   auto applied = metadata::Apply(*image_, *command);
   if (applied.ok()) {
     const Status supported = metadata::CheckSupported(applied->image->cluster_version(), highest_version_);
@@ -175,6 +184,7 @@ void MetadataGroup::Apply(const log::Entry& entry) {
     events_.OnImage(image_, &applied->effect);
   }
   Answer(entry, applied.ok() ? Result<metadata::Effect>(std::move(applied->effect)) : applied.error());
+  secret_eraser_.OnApplied(entry.meta.index, *command, *before);
   CutOff(entry);
 }
 

@@ -11,6 +11,7 @@
 
 #include "kernel/base/async.h"
 #include "kernel/base/clock.h"
+#include "kernel/controller/secret_eraser.h"
 #include "kernel/log/log_store.h"
 #include "kernel/log/tail_cache.h"
 #include "kernel/metadata/apply.h"
@@ -49,7 +50,7 @@ class MetadataGroup final : public replica::StateMachine {
                 replica::Options options, log::OpenedGroup opened, CutOffAfter cut_off,
                 metadata::ClusterVersion highest_version);
 
-  Status Start() { return replica_.Start(); }
+  Status Start();
   // The leader sees to it that the voters that the metadata names vote, and every other broker learns.
   void AlignMembers();
   // Whether what this group is to decide may need that node: it votes, or is not known to do so no more.
@@ -113,6 +114,7 @@ class MetadataGroup final : public replica::StateMachine {
   std::map<raft::EntryId, Callback<Result<metadata::Effect>>> awaited_;
   std::deque<std::pair<raft::EntryId, Result<metadata::Effect>>> recent_;  // applied; for who asks late
   replica::Replica replica_;
+  SecretEraser secret_eraser_;
 };
 
 }  // namespace chronik::controller

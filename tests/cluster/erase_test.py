@@ -115,6 +115,28 @@ class Erase(unittest.TestCase):
         self.connect()
         self.check_kept(names)
 
+    def change_password(self, user, salt):
+        """Without a salt, the user is deleted."""
+        credential = {"name": user, "mechanism": 1}
+        new = credential | {"iterations": 4096, "salt": marker(salt), "salted_password": bytes(32)}
+        change = {"upsertions": [new]} if salt else {"deletions": [credential]}
+        answer = self.client.ask("AlterUserScramCredentials", 0, **change)
+        self.assertEqual(answer["results"][0]["error_code"], 0)
+
+    def test_the_hashes_of_old_passwords_leave_the_metadata(self):
+        self.start("1s")
+        for user in ("deleted", "replaced", "kept"):
+            self.change_password(user, user)
+        self.change_password("deleted", None)
+        self.assertEqual(self.node.terminate(), 0)  # the checkpoint of the stop is ahead of the truncation
+        self.node.start()
+        self.await_erased(["deleted"])
+        self.connect()
+        self.change_password("replaced", "new")
+        self.await_erased(["replaced"])
+        self.assertEqual(self.node.terminate(), 0)
+        self.assertEqual(markers_on_disk(self.node, ["kept", "new"]), {"kept", "new"})
+
 
 if __name__ == "__main__":
     unittest.main()
