@@ -90,7 +90,7 @@ class Msk(LinkTest):
         self.assertEqual(self.identity(**self.web_identity, AWS_ROLE_SESSION_NAME="one"), "ASIA-web-as-pod-one")
         self.assertEqual(self.identity(**self.web_identity, **KEYS), "AKIA-environment")
         for form in (OWN_MECHANISM, OAUTHBEARER):
-            self.configure('awsProfileName="other"', form)
+            self.configure('awsProfileName="other" awsDebugCreds=true awsMaxRetries="7" awsAddDefaultProviders=true', form)
             self.assertEqual(self.identity(**KEYS), "AKIA-other")
 
     def test_a_role_is_assumed(self):
@@ -118,7 +118,7 @@ class Msk(LinkTest):
     def test_settings_that_cannot_work_are_rejected(self):
         self.fails("needs a region", AWS_REGION="")
         self.fails("'eu west' is not a region", AWS_REGION="eu west")
-        for options, more, cause in (("awsDebugCreds=true", "", "the option awsDebugCreds"),
+        for options, more, cause in (("awsRoleAccessKeyId=a", "", "the option awsRoleAccessKeyId"),
                                      ("awsRoleSessionName=link", "", "no effect without awsRoleArn"),
                                      ("", "sasl.oauthbearer.token.endpoint.url=file:///token", "choose one"),
                                      ("", "sasl.oauthbearer.scope=read", "no effect without a token endpoint")):

@@ -45,10 +45,11 @@ constexpr auto kAwsJaasOptions = std::to_array<std::pair<std::string_view, std::
     {"awsRoleExternalId", &AwsSettings::external_id},
     {"awsStsRegion", &AwsSettings::sts_region},
 });
-// The format of a file is detected, and the client does not look into a token.
+// The format of a file is detected, and the client does not look into a token. Amazon's options choose no identity.
 constexpr auto kNeedlessJaasOptions = std::to_array<std::string_view>(
     {"ssl.truststore.type", "ssl.protocol", "oauth.ssl.truststore.type", "oauth.access.token.is.jwt",
-     "oauth.username.claim", "oauth.fallback.username.claim"});
+     "oauth.username.claim", "oauth.fallback.username.claim", "awsDebugCreds", "awsMaxRetries", "awsMaxBackOffTimeMs",
+     "awsAddDefaultProviders"});
 
 // These properties choose how a token is obtained. Returns the choices that exist here, or none for another property.
 std::vector<std::string_view> ChoicesOf(const std::string& key) {
