@@ -65,6 +65,7 @@ const std::map<std::string, uint32_t> kReleasedDigests = {
     {"security.authorization", 0x070d3382},
     {"security.max_session_lifetime", 0xfbfb7864},
     {"security.oauth.audience", 0x00000000},
+    {"security.oauth.audience_claim", 0xedb2773e},
     {"security.oauth.clock_skew", 0xa945341c},
     {"security.oauth.groups_claim", 0x68295a17},
     {"security.oauth.groups_required", 0x070d3382},

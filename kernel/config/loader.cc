@@ -61,6 +61,11 @@ std::pair<HostPort, std::string_view> ListenOf(std::string_view name, const std:
 std::pair<std::string, std::string_view> DerivedDefault(std::string_view name, const std::vector<Entry>& resolved) {
   constexpr std::string_view kPeers = "cluster.peers.nodes";
   constexpr std::string_view kService = "cluster.discovery.dns_service";
+  constexpr std::string_view kGroupsClaim = "security.oauth.groups_claim";
+  if (name == "security.oauth.groups_required") {
+    const auto* claim = FindValue<std::string>(resolved, kGroupsClaim);
+    return {claim != nullptr && !claim->empty() ? "true" : "", kGroupsClaim};
+  }
   if (name == kDiscoveryPlugin) {
     const auto* mode = FindValue<std::string>(resolved, kDiscoveryMode);
     return {mode != nullptr ? "discovery_" + *mode : "", kDiscoveryMode};

@@ -35,6 +35,8 @@ void CheckOAuth(Findings& found) {
   }
   if (!url.starts_with("https://") && !url.starts_with("http://") && !url.starts_with("file:///"))
     found.Add("security.oauth.jwks_url", "must begin with https://, http:// or file:///");
+  if (found.Text("security.oauth.audience_claim") == "iss")
+    found.Add("security.oauth.audience_claim", "'iss' is the same in all tokens of a provider, whatever their service");
   if (found.Text("security.oauth.issuer").empty() || found.Get<StringList>("security.oauth.audience").empty()) {
     found.Add(
         "security.oauth.jwks_url",
@@ -127,9 +129,12 @@ std::vector<OptionSpec> OAuthOptions() {
        .scope = Scope::kCluster, .kafka_names = {"sasl.oauthbearer.expected.issuer"},
        .fills = {&OAuthSettings::issuer}},
       {.section = "security.oauth", .key = "audience", .type = kStringList, .default_text = "", .range = "",
-       .doc = "A token's `aud` must have one of these. Required with `jwks_url`.",
+       .doc = "A token's `audience_claim` must have one of these. Required with `jwks_url`.",
        .scope = Scope::kCluster, .kafka_names = {"sasl.oauthbearer.expected.audience"},
        .fills = {&OAuthSettings::audience}},
+      {.section = "security.oauth", .key = "audience_claim", .type = kString, .default_text = "aud", .range = "",
+       .doc = "The claim that is compared with `audience`. The access tokens of Amazon Cognito have `client_id`.",
+       .scope = Scope::kCluster, .fills = {&OAuthSettings::audience_claim}},
       {.section = "security.oauth", .key = "principal_claim", .type = kString, .default_text = "sub", .range = "",
        .doc = "The claim that holds the user name.",
        .scope = Scope::kCluster, .kafka_names = {"sasl.oauthbearer.sub.claim.name"},
@@ -140,7 +145,8 @@ std::vector<OptionSpec> OAuthOptions() {
        .may_be_empty = true,
        .scope = Scope::kCluster, .fills = {&OAuthSettings::groups_claim, &model::Settings::groups_claim}},
       {.section = "security.oauth", .key = "groups_required", .type = kBool, .default_text = "false", .range = "",
-       .doc = "Refuses a token without `groups_claim`. Otherwise its user has no groups, and no group's `deny` applies.",
+       .doc = "Refuses a token without `groups_claim`; true by default once that is set. With false, the user of such a token "
+              "has no groups, and no group's `deny` applies.",
        .scope = Scope::kCluster, .fills = {&OAuthSettings::groups_required}},
       {.section = "security.oauth", .key = "refresh_interval", .type = kDuration, .default_text = "5m", .range = "1s..24h",
        .doc = "How often the keys are read again. A token with an unknown key has them read at once, every 10 s at most.",

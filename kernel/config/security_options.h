@@ -19,6 +19,7 @@ struct OAuthSettings {
   std::string bearer_token_file;
   std::string issuer;
   std::vector<std::string> audience;
+  std::string audience_claim;
   std::string principal_claim;
   std::string groups_claim;  // empty: tokens give no groups
   bool groups_required = false;

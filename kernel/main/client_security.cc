@@ -45,7 +45,7 @@ Status ClientSecurity::StartSasl(std::vector<Executor*> shards) {
                                  token_thread_.get(),
                                  keys_.get(),
                                  {oauth.issuer, oauth.audience, oauth.principal_claim, oauth.clock_skew,
-                                  oauth.groups_claim, oauth.groups_required},
+                                  oauth.groups_claim, oauth.groups_required, oauth.audience_claim},
                                  plugins_.authenticator ? &*plugins_.authenticator : nullptr,
                                  password_thread_.get()});
   services_.checker = authenticator_.get();

@@ -30,7 +30,11 @@ Result<Identity> CheckClaims(std::string_view json, const TokenRules& rules, Wal
   const std::string issuer = StringMember(claims, "iss");
   if (issuer.empty() || issuer != rules.issuer)
     return Refusal("the token's issuer '" + issuer + "' is not the configured one");
-  if (!NamesAudience(claims["aud"], rules.audiences)) return Refusal("the token is for another audience");
+  if (!claims.isMember(rules.audience_claim))
+    return Refusal("the token has no audience in the claim '" + rules.audience_claim +
+                   "'; see security.oauth.audience_claim");
+  if (!NamesAudience(claims[rules.audience_claim], rules.audiences))
+    return Refusal("the token is for another audience");
   const auto until = [&](const char* claim) {
     return FractionalSeconds(claims[claim].asDouble()) - now.time_since_epoch();
   };

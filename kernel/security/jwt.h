@@ -19,6 +19,7 @@ struct TokenRules {
   Duration clock_skew = std::chrono::seconds(30);
   std::string groups_claim = {};  // empty: clients have no groups
   bool groups_required = false;
+  std::string audience_claim = "aud";
 };
 
 // kUnauthorized with the reason; kNotFound if the token names a key that `keys` lacks.

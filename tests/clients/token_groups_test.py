@@ -63,7 +63,7 @@ class GroupsTest(unittest.TestCase):
         return answer.stdout + answer.stderr
 
     def warnings_about(self, principal):
-        created = ctl(self.node, "acl", "create", "--deny-principal", principal, "--operation", "read", "--topic", "warned")
+        created = ctl(self.node, "acl", "create", "--allow-principal", principal, "--operation", "read", "--topic", "warned")
         self.assertEqual(created.returncode, 0, created.stderr)
         return created.stderr, self.apply(f'[[acls]]\nprincipal = "{principal}"\noperations = ["read"]\ntopic = "planned"\n')
 
@@ -77,7 +77,7 @@ class WithoutAClaim(GroupsTest):
 
 
 class KeycloakRoles(GroupsTest):
-    OAUTH = 'groups_claim = "realm_access.roles"\ngroups_required = true'
+    OAUTH = 'groups_claim = "realm_access.roles"'
 
     def test_nested_roles_count_and_a_token_without_them_is_refused(self):
         allow(self.admin, "Group:shop", ALL, TOPIC, "t")
@@ -89,8 +89,20 @@ class KeycloakRoles(GroupsTest):
         self.await_audit("User:alice: the token's claim 'realm_access.roles' is missing", event="authentication_failed")
 
 
+class Cognito(GroupsTest):
+    OAUTH = 'audience_claim = "client_id"\ngroups_claim = "cognito:groups"'
+
+    def test_the_audience_is_in_the_named_claim_only(self):
+        groups = {"cognito:groups": ["shop"]}
+        allow(self.admin, "Group:shop", ALL, TOPIC, "t")
+        self.assertEqual(topic_error(self.log_in(aud=None, client_id=AUDIENCE, **groups), "t"), UNKNOWN_TOPIC)
+        self.log_in(expected=AUTHENTICATION_FAILED, client_id="another", **groups)
+        self.log_in(expected=AUTHENTICATION_FAILED, **groups)
+        self.await_audit("no audience in the claim 'client_id'", event="authentication_failed")
+
+
 class GroupsClaim(GroupsTest):
-    OAUTH = 'groups_claim = "groups"'
+    OAUTH = 'groups_claim = "groups"\ngroups_required = false'
 
     def write(self, topic, groups):
         token = self.node.provider.token("alice", groups=groups)
