@@ -63,6 +63,7 @@ const std::map<std::string, uint32_t> kReleasedDigests = {
     {"security.authentication_max_bytes", 0x6563220b},
     {"security.authentication_timeout", 0x1622179d},
     {"security.authorization", 0x070d3382},
+    {"security.max_metadata_age", 0x2dbd21f9},
     {"security.max_session_lifetime", 0xfbfb7864},
     {"security.oauth.audience", 0x00000000},
     {"security.oauth.audience_claim", 0xedb2773e},

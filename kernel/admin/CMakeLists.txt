@@ -9,7 +9,7 @@ chronik_library(chronik_admin
   SOURCES api.cc audit.cc boost_impl.cc cluster_metrics.cc endpoint.cc errors.cc json.cc listen_socket.cc named_body.cc render.cc
           session.cc status_source.cc topic_usage.cc uri.cc
           acl_routes.cc cluster_routes.cc kernel_routes.cc report_routes.cc store_routes.cc user_routes.cc
-          listener_routes.cc owner_routes.cc
+          listener_routes.cc owner_routes.cc revocation.cc
   PUBLIC chronik_base chronik_config chronik_broker chronik_health chronik_security chronik_server
   PRIVATE Boost::boost jsoncpp_lib)
 target_compile_definitions(chronik_admin PRIVATE BOOST_BEAST_SEPARATE_COMPILATION)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/admin/acl_routes.h"
 
+#include <algorithm>
 #include <functional>
 #include <set>
 #include <utility>
@@ -8,7 +9,6 @@
 
 #include "kernel/admin/errors.h"
 #include "kernel/admin/json.h"
-#include "kernel/controller/main/controller.h"
 #include "kernel/security/acl_filter.h"
 #include "kernel/security/acl_names.h"
 
@@ -89,10 +89,11 @@ Result<std::vector<AclFilter>> ParseDeletion(const std::string& body) {
   return filters;
 }
 
-std::string RenderAcls(const broker::BrokerNode& node, const std::vector<Acl>& acls) {
+Json::Value RenderAcls(const broker::BrokerNode& node, const std::vector<Acl>& acls) {
   const bool have_groups = node.settings().clients_have_groups;
   Json::Value out;
   out["clients_have_groups"] = have_groups;
+  out["authorization"] = node.settings().authorization;
   out["acls"] = Json::Value(Json::arrayValue);
   for (const auto& [principal, resource, grant] : acls) {
     Json::Value& one = out["acls"].append(Json::Value());
@@ -106,49 +107,57 @@ std::string RenderAcls(const broker::BrokerNode& node, const std::vector<Acl>& a
     if (const std::string warning = security::WarningOf({principal, resource, grant}, have_groups); !warning.empty())
       one["warning"] = warning;
   }
-  return Text(out);
+  return out;
 }
 
 // `change` either adds or removes. The response lists its ACLs.
-void CommitAcls(broker::BrokerNode* node, metadata::ChangeAcls change, Responder reply) {
-  std::vector<Acl> acls = change.add.empty() ? change.remove : change.add;
-  if (acls.empty()) return reply({200, RenderAcls(*node, acls)});
+void CommitAcls(const AccessParts& parts, metadata::ChangeAcls change, Responder reply) {
+  const std::vector<Acl>& acls = change.add.empty() ? change.remove : change.add;
+  Json::Value response = RenderAcls(parts.node, acls);
+  if (acls.empty()) return reply({200, Text(response)});
   std::string detail;
   for (const Acl& acl : acls) detail += (detail.empty() ? "" : "; ") + security::Describe(acl);
   reply.AuditAs(std::move(detail));
-  reply.Run(std::bind_front(&controller::ClientSettings::Change, &node->controller().clients(),
-                            std::vector<metadata::ClientCommand>{std::move(change)}),
-            [node, acls = std::move(acls)] { return RenderAcls(*node, acls); });
+  const bool revokes = !change.remove.empty() || std::ranges::any_of(change.add, [](const Acl& acl) {
+    return acl.grant.permission == metadata::AclPermission::kDeny;
+  });
+  CommitAccessChange(parts, std::move(change), revokes, std::move(response), std::move(reply));
 }
 
-void ListAcls(broker::BrokerNode* node, const Request& request, Responder reply) {
+void ListAcls(const AccessParts& parts, const Request& request, Responder reply) {
   AclFilter filter;
   for (const auto& [field, text] : request.query) {
     if (const Status set = SetFilterField(field, text, filter); !set.ok()) return reply(Failed(set.error()));
   }
-  node->admin().ReadMetadata(reply.Rendering([node, filter](const metadata::ImagePtr& image) {
-    return RenderAcls(*node, security::FindAcls(image->clients().acls, filter));
+  parts.node.admin().ReadMetadata(reply.Rendering([parts, filter](const metadata::ImagePtr& image) {
+    Json::Value out = RenderAcls(parts.node, security::FindAcls(image->clients().acls, filter));
+    if (!parts.accepts_acls.ok()) out["refusal"] = parts.accepts_acls.error().message;
+    return Text(out);
   }));
 }
 
-void CreateAcls(broker::BrokerNode* node, const Request& request, Responder reply) {
+void CreateAcls(const AccessParts& parts, const Request& request, Responder reply) {
   const Json::Value root = ParseObject(request.body);
   if (root.size() != 1 || !root["acls"].isArray() || root["acls"].empty())
     return reply(BadRequest(R"(the body must be {"acls": [...]} with at least one ACL)"));
+  const model::Settings& settings = parts.node.settings();
   std::set<Acl> acls;
   for (const Json::Value& object : root["acls"]) {
     const Result<Acl> acl = ParseAcl(object);
     if (!acl.ok()) return reply(Failed(acl.error()));
+    const Status binds = security::CheckDenyBinds(*acl, settings.authorization, settings.clients_have_groups);
+    if (!binds.ok()) return reply(Failed(binds.error()));
     acls.insert(*acl);
   }
-  CommitAcls(node, {.add = {acls.begin(), acls.end()}, .remove = {}}, std::move(reply));
+  if (!parts.accepts_acls.ok()) return reply(Failed(parts.accepts_acls.error()));
+  CommitAcls(parts, {.add = {acls.begin(), acls.end()}, .remove = {}}, std::move(reply));
 }
 
-void DeleteAcls(broker::BrokerNode* node, const Request& request, Responder reply) {
+void DeleteAcls(const AccessParts& parts, const Request& request, Responder reply) {
   Result<std::vector<AclFilter>> parsed = ParseDeletion(request.body);
   if (!parsed.ok()) return reply(Failed(parsed.error()));
-  node->admin().ReadMetadata([node, filters = *std::move(parsed),
-                              reply = std::move(reply)](const Result<metadata::ImagePtr>& image) mutable {
+  parts.node.admin().ReadMetadata([parts, filters = *std::move(parsed),
+                                   reply = std::move(reply)](const Result<metadata::ImagePtr>& image) mutable {
     if (!image.ok()) return reply(Failed(image.error()));
     std::set<Acl> acls;
     for (const AclFilter& filter : filters) {
@@ -158,18 +167,18 @@ void DeleteAcls(broker::BrokerNode* node, const Request& request, Responder repl
           Failed({ErrorCode::kPolicyViolation, "the filters match more than " + std::to_string(kMaxAclsPerDeletion) +
                                                    " ACLs; delete them in several requests"}));
     }
-    CommitAcls(node, {.add = {}, .remove = {acls.begin(), acls.end()}}, std::move(reply));
+    CommitAcls(parts, {.add = {}, .remove = {acls.begin(), acls.end()}}, std::move(reply));
   });
 }
 
 }  // namespace
 
-Routes AclRoutes(broker::BrokerNode& node) {
+Routes AclRoutes(const AccessParts& parts) {
   using enum Right;
   return {
-      {"GET", "/v1/acls", kDescribe, std::bind_front(ListAcls, &node)},
-      {"POST", "/v1/acls/create", kAlter, std::bind_front(CreateAcls, &node)},
-      {"POST", "/v1/acls/delete", kAlter, std::bind_front(DeleteAcls, &node)},
+      {"GET", "/v1/acls", kDescribe, std::bind_front(ListAcls, parts)},
+      {"POST", "/v1/acls/create", kAlter, std::bind_front(CreateAcls, parts)},
+      {"POST", "/v1/acls/delete", kAlter, std::bind_front(DeleteAcls, parts)},
   };
 }
 

@@ -16,8 +16,9 @@ Routes KernelRoutes(broker::BrokerNode& node, const ProgramFacts& facts, Executo
   Append(routes, ClusterRoutes(node));
   Append(routes, ListenerRoutes(node, facts));
   Append(routes, StoreRoutes(node));
-  Append(routes, UserRoutes(node));
-  Append(routes, AclRoutes(node));
+  const AccessParts access{node, facts.accepts_acls, facts.find_unreached};
+  Append(routes, UserRoutes(access));
+  Append(routes, AclRoutes(access));
   Append(routes, OwnerRoutes(node));
   return routes;
 }

@@ -5,11 +5,13 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "kernel/admin/health.h"
+#include "kernel/base/async.h"
 #include "kernel/base/result.h"
 #include "kernel/model/partition_ref.h"
 #include "kernel/model/reports.h"
@@ -28,6 +30,13 @@ struct PluginFacts {
   std::string vendor;
   std::vector<Interface> interfaces;
   std::function<std::string()> failure = {};  // why it failed for good; empty: it did not
+};
+
+// The nodes that have not confirmed a change of users or ACLs.
+struct Unreached {
+  std::vector<NodeId> nodes = {};
+  // After so long, they refuse clients unless they have the change. Empty: they may be of a release that never does.
+  std::optional<Duration> refuse_in = {};
 };
 
 // What does not change while the process runs.
@@ -53,6 +62,9 @@ struct ProgramFacts {
   std::string commit = {};
   std::function<bool()> retired = {};  // whether this node has been decommissioned
   std::function<model::DiskSpace()> disk_space = {};
+  Status accepts_acls = {};  // or why this node creates none
+  // On shard 0: asks the other nodes whether they have this node's metadata. Empty: there are none.
+  std::function<void(Callback<Unreached>)> find_unreached = {};
 };
 
 std::string RenderCluster(const model::ClusterReport& report);

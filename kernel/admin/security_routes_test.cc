@@ -72,7 +72,8 @@ TEST_F(SecurityRoutesTest, InvalidUserRequestsChangeNothing) {
   for (const char* body :
        {"", "s3cret", R"({"name": "a"})", R"({"name": "a", "password": ""})", R"({"name": "a", "password": 1})",
         R"({"name": "a", "password": "s3cret\u0000"})", R"({"name": "", "password": "s3cret"})",
-        R"({"name": "a\u0000", "password": "s3cret"})", R"({"name": "a", "password": "x", "s3cret": 1})"})
+        R"({"name": "a\u0000", "password": "s3cret"})", R"({"name": "a", "password": "x", "s3cret": 1})",
+        R"({"name": "a", "hashes": []})", R"({"name": "a", "hashes": ["s3cret"]})", R"({"name": "a", "hashes": [1]})"})
     EXPECT_EQ(Post("/v1/users/create", body), 400U) << body;
   const std::string name(security::kMaxUserBytes + 1, 'n');
   EXPECT_EQ(Post("/v1/users/create", R"({"password": "s3cret", "name": ")" + name + "\"}"), 400U);

@@ -2,11 +2,11 @@
 // The routes under /v1/users. No response or audit detail contains a password or a key.
 #pragma once
 
+#include "kernel/admin/revocation.h"
 #include "kernel/admin/route.h"
-#include "kernel/broker/broker_node.h"
 
 namespace chronik::admin {
 
-Routes UserRoutes(broker::BrokerNode& node);
+Routes UserRoutes(const AccessParts& parts);
 
 }  // namespace chronik::admin

@@ -1,6 +1,6 @@
 # One file per Kafka API, the table of all of them, and the mapping of errors.
 chronik_library(chronik_api
-  SOURCES access.cc acls.cc client_quotas.cc connection_gate.cc quota_hosts.cc quota_tracker.cc scram_credentials.cc throttle.cc alter_replica_log_dirs.cc
+  SOURCES access.cc acls.cc client_quotas.cc connection_gate.cc quota_hosts.cc quota_tracker.cc scram_credentials.cc standing.cc throttle.cc alter_replica_log_dirs.cc
           add_offsets_to_txn.cc add_partitions_to_txn.cc alter_configs.cc alter_partition_reassignments.cc api_versions.cc config_values.cc consumer_group_describe.cc consumer_group_heartbeat.cc
           create_partitions.cc create_topics.cc delegation_tokens.cc delete_groups.cc
           delete_records.cc delete_topics.cc

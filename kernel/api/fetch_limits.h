@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "kernel/api/call.h"
+#include "kernel/api/standing.h"
 
 namespace chronik::api {
 
@@ -18,10 +19,11 @@ inline uint32_t WithinQuota(const Call& call, uint32_t bytes) {
   return quota != nullptr ? static_cast<uint32_t>(std::min<double>(bytes, quota->limit.per_second)) : bytes;
 }
 
-// A client that has to authenticate again gets no records. Nor does one that is over its quota, or it could escape the
-// wait with a new connection.
+// A client that has to authenticate again, or whose rights may have ended, gets no records. Nor does one that is over
+// its quota, or it could escape the wait with a new connection.
 inline bool MayHaveRecords(Call& call) {
-  return !call.session.HasExpired(call.services.Now(call.shard)) &&
+  const Instant now = call.services.Now(call.shard);
+  return !call.session.HasExpired(now) && LeaseCovers(call, now) &&
          !call.throttle.IsInDebt(metadata::QuotaKind::kFetchedBytes);
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "kernel/api/standing.h"
 #include "kernel/api/table.h"
 #include "kernel/base/log.h"
 #include "kernel/protocol/errors.h"
@@ -59,6 +60,10 @@ void SendFailure(Call& call, bool bare, const Error& error) {
 }
 
 void TakeStep(CallPtr call, bool bare, Session::Step step) {
+  // With old metadata, a refusal may be as wrong as a success. The principal of a token is known only after a success.
+  const bool decides =
+      call->session.mechanism() != security::Mechanism::kOAuthBearer || std::holds_alternative<Session::Success>(step);
+  if (decides && !LeaseCovers(*call, call->services.Now(call->shard))) return CloseForEndedLease(*call);
   if (const auto* challenge = std::get_if<Session::Challenge>(&step))
     return SendMessage(*call, bare, challenge->message, std::nullopt);
   if (const auto* success = std::get_if<Session::Success>(&step))

@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "kernel/api/standing.h"
 #include "kernel/base/activity.h"
 #include "kernel/base/endian.h"
 #include "kernel/protocol/chronik_admin.h"
@@ -120,6 +121,8 @@ void Serve(const ApiEntry& api, CallPtr call) {
     const Status usable = call->session.CheckUsable(*image, services.Now(shard));
     if (!usable.ok()) return call->Close(usable.error().message);
   }
+  if (!LeaseCovers(*call, call->times.began)) return CloseForEndedLease(*call);
+  if (IgnoresAcls(*call, *image)) return CloseForIgnoredAcls(*call);
   call->throttle.Begin(*image, call->header.client_id ? std::string_view(*call->header.client_id) : "");
   if (call->throttle.Find(metadata::QuotaKind::kRequestPercent) == nullptr) return api.handle(std::move(call));
   const Origin keeps_session = call->origin;

@@ -54,6 +54,7 @@ enum class Method : uint8_t {
   kForwardBatch = 27,      // to the leader of a partition, with a model::StrayBatch
   kLogBounds = 28,         // replaces kHighWatermarks from cluster version 5 on
   kStatusPart = 29,        // to any node, for its part of the status page
+  kConfirmCurrent = 30,    // to any node, which answers once it has all committed metadata
 };
 
 enum class Topic : uint8_t {

@@ -65,7 +65,8 @@ std::vector<OptionSpec> SecurityOptions() {
   using enum OptionType;
   return {
       {.section = "security", .key = "authorization", .type = kBool, .default_text = "false", .range = "",
-       .doc = "Checks every request against the ACLs, and denies what none allows. Use one value on all nodes.",
+       .doc = "Checks every request against the ACLs, and denies what none allows. Use one value on all nodes. A "
+              "cluster can have ACLs only if this is written, as true or false.",
        .scope = Scope::kCluster, .kafka_names = {"authorizer.class.name"},
        .fills = {&SecuritySettings::authorization, &model::Settings::authorization, &groups::Options::filter_patterns}},
       {.section = "security", .key = "allow_everyone_if_no_acl_found", .type = kBool, .default_text = "false", .range = "",
@@ -94,6 +95,10 @@ std::vector<OptionSpec> SecurityOptions() {
        .doc = "How long after SASL a client must authenticate again (KIP-368); 0: never. A session also ends with its token.",
        .scope = Scope::kCluster, .kafka_names = {"connections.max.reauth.ms"},
        .fills = {&SecuritySettings::max_session_lifetime}},
+      {.section = "security", .key = "max_metadata_age", .type = kDuration, .default_text = "15s", .range = "1s..8760h",
+       .doc = "A node that could not confirm its users and ACLs with the metadata's majority for so long disconnects the "
+              "clients that depend on them. The default is at least five times `raft.election_timeout_ms`.",
+       .scope = Scope::kCluster, .fills = {&SecuritySettings::max_metadata_age}},
       {.section = "security", .key = "authentication_timeout", .type = kDuration, .default_text = "10s",
        .range = "100ms..10m", .doc = "How long a new connection has for TLS and SASL together.",
        .scope = Scope::kCluster, .fills = {&SecuritySettings::authentication_timeout}},

@@ -34,6 +34,7 @@ struct SecuritySettings {
   std::vector<std::string> sasl_mechanisms;  // empty: all that are possible
   std::string principal_mapping_rules;
   Duration max_session_lifetime{};
+  Duration max_metadata_age{};
   Duration authentication_timeout{};
   uint32_t authentication_max_bytes = 0;
   std::string audit_log;

@@ -36,6 +36,13 @@ inline constexpr auto kConditions = std::to_array<Condition>({
     {"stale_metadata", Level::kFault, "", "ChronikUnhealthy",
      "A node has missed changes of the metadata for 10 seconds. It deletes nothing, and hands its leaderships over.",
      "Check its links to the other nodes, and its log for errors of the metadata group."},
+    {"unconfirmed_rights", Level::kFault, "", "ChronikUnhealthy",
+     "A node could not confirm its users and ACLs within `security.max_metadata_age`, and disconnects the clients that "
+     "depend on them.",
+     "Restore its links, or a majority of the metadata's voters. Its admin socket stays open."},
+    {"ignored_acls", Level::kFault, "", "ChronikUnhealthy",
+     "The cluster has ACLs, and `security.authorization` is not set on a node. That node serves no client.",
+     "Write `authorization = true` or `false` there and restart it, or delete the ACLs."},
     {"offline", Level::kFault, "", "ChronikOfflinePartitions",
      "A partition has too few live replicas to elect a leader.",
      "Start them, or [recover the lost majority](recovery.md#recover-a-lost-majority)."},

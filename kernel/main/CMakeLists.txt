@@ -11,7 +11,8 @@ chronik_executable(chronikd
   SOURCES apply_file.cc check_files.cc check_plugins.cc client_security.cc credential_files.cc data_directory.cc first_user.cc
           glog_sink.cc heartbeat.cc
           host_lookup.cc main.cc named_listeners.cc node.cc node_archive.cc node_clients.cc node_cluster.cc node_discovery.cc node_health.cc
-          node_status.cc other_store.cc path_guard.cc process_metrics.cc remote_admin.cc scratch_directory.cc service_notifier.cc
+          node_status.cc other_store.cc path_guard.cc process_metrics.cc remote_admin.cc rights_guard.cc scratch_directory.cc
+          service_notifier.cc
   LIBS chronik_identity chronik_setup chronik_admin chronik_server chronik_api chronik_auth chronik_broker chronik_log
        chronik_features chronik_sdk chronik_version glog::glog jsoncpp_lib OpenSSL::SSL
   INSTALL broker)

@@ -269,6 +269,7 @@ Status Node::Impl::MakeBroker() {
     environment.life = {RandomValue<uint64_t>() >> 1, std::nullopt, {}, false};  // every start is a new life
   }
   broker = std::make_unique<broker::BrokerNode>(settings, std::move(environment));
+  rights = &broker->AddService<RightsGuard>(setup);
   return {};
 }
 
@@ -433,6 +434,7 @@ Status Node::Start() {
   const auto serves = n.StartBroker();
   if (!serves.ok()) return serves.error();
   if (!*serves) return {};
+  CHRONIK_RETURN_IF_ERROR(n.rights->AwaitStart());
   CHRONIK_RETURN_IF_ERROR(CreateFirstUser(first_user_file, *n.broker, *n.shards.front(), n.stop_event));
   n.api = std::make_unique<api::Services>(n.broker->on_each_shard(), executors, &RandomValue<uint32_t>,
                                           n.ClientServices(), n.features.rows);

@@ -47,6 +47,7 @@
 #include "kernel/main/path_guard.h"
 #include "kernel/main/plugin_runner.h"
 #include "kernel/main/resources.h"
+#include "kernel/main/rights_guard.h"
 #include "kernel/main/service_notifier.h"
 #include "kernel/server/api_dispatcher.h"
 #include "kernel/server/server.h"
@@ -117,6 +118,7 @@ struct Node::Impl {
   std::mutex findings_mutex;
   std::pair<Instant, std::vector<model::Finding>> findings;  // of the latest CheckDependencies
   std::unique_ptr<broker::BrokerNode> broker;
+  RightsGuard* rights = nullptr;  // a service of the broker
   std::unique_ptr<api::Services> api;
   std::unique_ptr<server::ApiDispatcher> dispatcher;
   std::unique_ptr<server::Server> server;

@@ -27,6 +27,8 @@ admin::ProgramFacts Node::Impl::Facts() const {
   admin::ProgramFacts out{CHRONIK_VERSION, {}};
   out.disk_space = broker->settings().disk_space;
   out.retired = [this] { return retired.load(); };
+  out.accepts_acls = rights->AcceptsAcls();
+  out.find_unreached = std::bind_front(&RightsGuard::FindUnreached, rights);
   out.commit = SourceCommit();
   std::map<std::string, host::LoadedPluginPtr> plugins = setup.plugins;
   for (size_t i = 0; i < other_stores.size(); ++i)

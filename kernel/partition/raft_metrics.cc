@@ -45,6 +45,7 @@ const char* NameOf(cluster::Method method) {
     case cluster::Method::kMetadataCommit: return "metadata_commit";
     case cluster::Method::kForwardBatch: return "forward_batch";
     case cluster::Method::kStatusPart: return "status_part";
+    case cluster::Method::kConfirmCurrent: return "confirm_current";
   }
   return "unknown";
 }

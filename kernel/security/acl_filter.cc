@@ -98,7 +98,8 @@ std::string WarningOf(const metadata::Acl& acl, bool clients_have_groups) {
     return principal + "matches no user: their principals begin with 'User:', and those of groups with 'Group:'";
   if (acl.principal.starts_with("User: ") || acl.principal.starts_with("Group: ") || acl.principal.ends_with(' '))
     return principal + "matches only a name with that space";
-  if (acl.principal != metadata::kEveryUser && acl.principal.contains('*'))
+  const bool of_wildcard_certificate = acl.principal.contains("CN=*.");
+  if (acl.principal != metadata::kEveryUser && acl.principal.contains('*') && !of_wildcard_certificate)
     return principal + "matches only that very name: only User:* is a wildcard";
   if (!IsHostPattern(acl.grant.host))
     return "the host '" + acl.grant.host +
@@ -110,6 +111,12 @@ std::string WarningOf(const metadata::Acl& acl, bool clients_have_groups) {
   if (acl.resource.type == metadata::ResourceType::kTopic && !dots && !metadata::ValidateTopicName(name).ok())
     return "'" + name + "' matches no valid topic name";
   return "";
+}
+
+Status CheckDenyBinds(const metadata::Acl& acl, bool authorization, bool clients_have_groups) {
+  if (acl.grant.permission != metadata::AclPermission::kDeny) return {};
+  const std::string warning = WarningOf(acl, clients_have_groups || !authorization);
+  return warning.empty() ? Status() : InvalidAcl("the deny would have no effect: " + warning);
 }
 
 }  // namespace chronik::security

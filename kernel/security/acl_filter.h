@@ -30,6 +30,9 @@ Status CheckFilter(const AclFilter& filter);
 
 // Why a valid ACL probably matches nothing that its author meant; or empty.
 std::string WarningOf(const metadata::Acl& acl, bool clients_have_groups);
+// Refuses a `deny` with such a warning, because the client that it means would keep its rights. Without
+// `authorization`, the claim of groups may be set later.
+Status CheckDenyBinds(const metadata::Acl& acl, bool authorization, bool clients_have_groups);
 
 std::vector<metadata::Acl> FindAcls(const metadata::AclTable& acls, const AclFilter& filter);
 

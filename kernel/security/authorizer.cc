@@ -62,7 +62,7 @@ Verdict VerdictOnAnyResource(const metadata::AclTable& acls, const Action& actio
 }  // namespace
 
 Verdict Authorizer::Decide(const metadata::AclTable& acls, const Action& action) const {
-  if (super_users_.contains(action.principal)) return {true};
+  if (IsSuperUser(action.principal)) return {true};
   const auto decision = engine_ != nullptr ? engine_->Decide(action) : PolicyEngine::Decision::kAbstain;
   if (decision != PolicyEngine::Decision::kAbstain) return {decision == PolicyEngine::Decision::kAllow};
   constexpr std::string_view kUnusedName("\0", 1);

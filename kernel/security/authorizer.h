@@ -56,6 +56,7 @@ class Authorizer {
 
   Verdict Decide(const metadata::AclTable& acls, const Action& action) const;
   bool Allows(const metadata::AclTable& acls, const Action& action) const { return Decide(acls, action).allowed; }
+  bool IsSuperUser(std::string_view principal) const { return super_users_.contains(principal); }
   // Without an engine, a decision changes only with the ACLs.
   bool has_engine() const { return engine_ != nullptr; }
 

@@ -25,6 +25,7 @@ REPORTS = ["cluster", "cluster/health", "cluster/upgrade", "partitions", "balanc
            "version", "links", "queues", "queues/held", "clients", "connections", "events", "transactions", "validators",
            "policies", "policies/violations", "metrics", "owners", "cluster/listeners"]
 CONFIGURATION = ["plugins", "config", "config/dynamic", "config/telemetry"]
+PASSWORD_CHECKS = ["users/salts", "users/compare"]
 COMMANDS = ["cluster/upgrade/finalize", "partitions/{topic}/{partition}/transfer", "partitions/{topic}/{partition}/recover",
             "cluster/metadata/recover", "brokers/{id}/decommission", "brokers/{id}/recommission",
             "brokers/{id}/maintenance/begin", "brokers/{id}/maintenance/end", "balance/pause", "balance/resume",
@@ -35,13 +36,14 @@ COMMANDS = ["cluster/upgrade/finalize", "partitions/{topic}/{partition}/transfer
             "owners/set"]
 ROUTES = {f"/v1/{path}": (method, right)
           for paths, method, right in ((REPORTS, "GET", DESCRIBE), (CONFIGURATION, "GET", DESCRIBE_CONFIGS),
-                                       (COMMANDS, "POST", ALTER))
+                                       (PASSWORD_CHECKS, "GET", ALTER), (COMMANDS, "POST", ALTER))
           for path in paths}
 # The other routes ignore parameters, and scripts may rely on that.
 CHECK_THEIR_PARAMETERS = {"/v1/partitions", "/v1/balance/unpin", "/v1/users", "/v1/acls", "/v1/queues/held", "/v1/clients",
-                          "/v1/connections", "/v1/events", "/v1/owners", "/v1/cluster/listeners"}
-# A single node is never safe to stop, and the other route needs a parameter.
-NOT_OK = {"/v1/broker/safe-to-stop": 409, "/v1/queues/held": 400}
+                          "/v1/connections", "/v1/events", "/v1/owners", "/v1/cluster/listeners", "/v1/users/salts",
+                          "/v1/users/compare"}
+# A single node is never safe to stop, and the other routes need parameters.
+NOT_OK = {"/v1/broker/safe-to-stop": 409, "/v1/queues/held": 400, "/v1/users/compare": 400}
 
 
 def target(pattern, **names):

@@ -74,7 +74,7 @@ class Everywhere(CtlTest):
         source, sink = self.enterContext(Chronikd()), self.enterContext(DirectorySink())
         self.ask(source, "topic", "create", "copied7")
         audit = sink.root / "audit.log"
-        config = f'{SMALL}[security]\naudit_log = "{audit}"\n[archive]\nkeep_deleted = "1d"\n{sink.config}'
+        config = f'{SMALL}[security]\nauthorization = false\naudit_log = "{audit}"\n[archive]\nkeep_deleted = "1d"\n{sink.config}'
         config += f'[[stores]]\nname = "disk7"\ndirectory = "{sink.root}/disk7"\n'
         (sink.root / "disk7").mkdir()
         (sink.root / "rules.toml").write_text('[[rules]]\nprefix = "orders"\nmode = "warn"\npartitions = 9\n')

@@ -148,7 +148,8 @@ class PartialResults(CtlTest):
     def kill_midway(self, commands):
         """Returns the problems. The commands run in order, since they depend on each other."""
         problems = []
-        with DyingRelay() as relay, Chronikd(config=CONFIG + f'[broker]\nadvertised_listener = "{relay.address}"\n') as node:
+        config = CONFIG + "[security]\nauthorization = false\n"
+        with DyingRelay() as relay, Chronikd(config=config + f'[broker]\nadvertised_listener = "{relay.address}"\n') as node:
             relay.port = node.port
             self.set_up(relay.address)
             for command in commands:

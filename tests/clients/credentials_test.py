@@ -239,12 +239,16 @@ class Rules(NodeTest):
         connection = self.login()
         self.assertEqual([topic_error(connection, topic) for topic in ("open", "payroll")], [0, TOPIC_DENIED])
 
-    def test_a_rule_that_cannot_match_draws_a_warning(self):
+    def test_a_rule_that_cannot_match_draws_a_warning_and_is_refused_if_it_denies(self):
         for warned, principal, *topic in ((False, "User:a", "pay", "--prefixed"), (True, "User:a", "*", "--prefixed"),
                                           (True, "User:a", "pay*"), (True, "User:a", "x y"), (True, "user:a", "pay"),
-                                          (True, "User:app-*", "pay")):
-            result = ctl(self.node, "acl", "create", "--deny-principal", principal, "--operation", "read", "--topic", *topic)
-            self.assertEqual((result.returncode, "warning" in result.stderr), (0, warned), (principal, topic))
+                                          (True, "User:app-*", "pay"), (True, "User:a", "pay", "--host", "example.org"),
+                                          (False, "User:CN=*.example.org", "pay")):
+            rest = (principal, "--operation", "read", "--topic", *topic)
+            result = ctl(self.node, "acl", "create", "--allow-principal", *rest)
+            self.assertEqual((result.returncode, "warning" in result.stderr), (0, warned), rest)
+            result = ctl(self.node, "acl", "create", "--deny-principal", *rest)
+            self.assertEqual((result.returncode, "would have no effect" in result.stderr), (2 * warned, warned), rest)
 
     def test_a_refused_mechanism_is_audited(self):
         self.open("SASL_PLAINTEXT").ask("SaslHandshake", 1, mechanism="GSSAPI")

@@ -74,6 +74,9 @@ class WithoutAClaim(GroupsTest):
         self.assertEqual(topic_error(self.log_in(groups=["shop"], hasgroups=True), "t"), TOPIC_DENIED)
         for output in self.warnings_about("Group:shop"):
             self.assertIn("security.oauth.groups_claim is not set", output)
+        denied = ctl(self.node, "acl", "create", "--deny-principal", "Group:shop", "--operation", "read", "--topic", "t")
+        self.assertEqual(denied.returncode, 2)
+        self.assertIn("security.oauth.groups_claim is not set", denied.stderr)
 
 
 class KeycloakRoles(GroupsTest):

@@ -16,7 +16,7 @@ Status AddLinks(const FeatureHost& host) {
                         const metadata::Link& link) { return std::make_unique<link::LinkSession>(source, home, link); };
   link::Admin& links =
       host.broker.AddService<link::LinkService>(open, host.resources.link_bytes, host.parts.rows.group_configs);
-  admin::Append(host.parts.routes, admin::LinkRoutes(links));
+  admin::Append(host.parts.routes, admin::LinkRoutes(links, host.facts.accepts_acls));
   return {};
 }
 

@@ -165,9 +165,11 @@ Callback<Status> ThenListLinks(link::Admin* links, Responder reply) {
   };
 }
 
-void SurveyLink(link::Admin* links, bool only_check, const Request& request, Responder reply) {
+void SurveyLink(link::Admin* links, const Status& accepts_acls, bool only_check, const Request& request,
+                Responder reply) {
   const auto body = ParseLinkSettings(request);
   if (!body.ok()) return reply(BadRequest(body.error().message));
+  if ((*body)["acls"].asBool() && !accepts_acls.ok()) return reply(Failed(accepts_acls.error()));
   metadata::Link link{(*body)["name"].asString()};
   TakeLinkSettings(*body, request.address, link);
   links->Create(link, only_check, [only_check, reply = std::move(reply)](const Result<link::Survey>& survey) mutable {
@@ -184,9 +186,10 @@ void SurveyLink(link::Admin* links, bool only_check, const Request& request, Res
   });
 }
 
-void UpdateLink(link::Admin* links, const Request& request, Responder reply) {
+void UpdateLink(link::Admin* links, const Status& accepts_acls, const Request& request, Responder reply) {
   const auto parsed = ParseLinkSettings(request);
   if (!parsed.ok()) return reply(BadRequest(parsed.error().message));
+  if ((*parsed)["acls"].asBool() && !accepts_acls.ok()) return reply(Failed(accepts_acls.error()));
   const auto edit = [body = *parsed, caller = request.address](metadata::Link& link) {
     TakeLinkSettings(body, caller, link);
   };
@@ -206,7 +209,7 @@ void OperateLink(link::Admin* links, link::Operation::Kind kind, const BodyField
 
 }  // namespace
 
-Routes LinkRoutes(link::Admin& links) {
+Routes LinkRoutes(link::Admin& links, const Status& accepts_acls) {
   using enum Right;
   using Kind = link::Operation::Kind;
   const Listing listing{.title = "Links",
@@ -226,9 +229,9 @@ Routes LinkRoutes(link::Admin& links) {
   const BodyFields of_promote{{"topics", Json::arrayValue}, {"accept_loss", Json::booleanValue}};
   return {
       {"GET", "/v1/links", kDescribe, std::bind_front(ListLinks, &links), {.listing = listing}},
-      {"POST", "/v1/links/check", kAlter, std::bind_front(SurveyLink, &links, true)},
-      {"POST", "/v1/links/create", kAlter, std::bind_front(SurveyLink, &links, false)},
-      {"POST", "/v1/links/update", kAlter, std::bind_front(UpdateLink, &links)},
+      {"POST", "/v1/links/check", kAlter, std::bind_front(SurveyLink, &links, accepts_acls, true)},
+      {"POST", "/v1/links/create", kAlter, std::bind_front(SurveyLink, &links, accepts_acls, false)},
+      {"POST", "/v1/links/update", kAlter, std::bind_front(UpdateLink, &links, accepts_acls)},
       {"POST", "/v1/links/pause", kAlter, operate(Kind::kPause, {})},
       {"POST", "/v1/links/resume", kAlter, operate(Kind::kResume, of_resume)},
       {"POST", "/v1/links/promote", kAlter, operate(Kind::kPromote, of_promote)},

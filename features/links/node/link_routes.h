@@ -7,6 +7,7 @@
 
 namespace chronik::admin {
 
-Routes LinkRoutes(link::Admin& links);
+// A link may copy ACLs only if `accepts_acls` is OK.
+Routes LinkRoutes(link::Admin& links, const Status& accepts_acls);
 
 }  // namespace chronik::admin

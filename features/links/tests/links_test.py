@@ -45,7 +45,8 @@ class Clusters(LinkTest):
 
 class TwoNodes(LinkTest):
     def setUp(self):
-        self.source, self.node = (self.enterContext(Chronikd(config=SMALL)) for _ in range(2))
+        config = SMALL + "[security]\nauthorization = false\n"
+        self.source, self.node = (self.enterContext(Chronikd(config=config)) for _ in range(2))
         create(self.source.address, "t")
         send(self.source.address, "t", [b"1", b"2"])
 
