@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A TCP relay on loopback that counts the bytes of both directions."""
+"""A TCP relay on loopback that counts the bytes of both directions. A subclass may look at them."""
 
 import contextlib
 import select
@@ -30,5 +30,8 @@ class CountingRelay(socketserver.ThreadingTCPServer):
                     if not (data := end.recv(1 << 20)):
                         return
                     with self.lock:
-                        self.bytes += len(data)
+                        self.note(data)
                     others[end].sendall(data)
+
+    def note(self, data):
+        self.bytes += len(data)

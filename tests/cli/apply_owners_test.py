@@ -17,6 +17,7 @@ from cli.ctl_test import CtlTest, ctl
 from secure_nodes import SecureNode
 
 SMALL = "[groups]\noffsets_topic_partitions = 1\n"
+STORES_ACLS = "[security]\nauthorization = false\n"
 DRIFT = 13
 ALL_NAMES = 'prefixes = [""]\n'
 SHOP = 'prefixes = ["shop."]\n'
@@ -70,7 +71,7 @@ class OwnersTest(CtlTest):
 
 class OneNode(OwnersTest):
     def setUp(self):
-        self.use(Chronikd(config=SMALL))
+        self.use(Chronikd(config=SMALL + STORES_ACLS))
 
     def test_each_kind_is_pruned_only_by_its_owner_also_after_a_restart(self):
         self.assertEqual(len(self.apply("a.toml", ALL_NAMES + EVERYTHING, "--execute")["claims"]), len(KINDS))
@@ -83,7 +84,7 @@ class OneNode(OwnersTest):
         self.assertEqual(other["steps"], [])
         self.assertEqual(sum("spared, because its owner is a.toml" in note for note in other["notes"]), len(KINDS))
         for dropped in (NOTHING, ""):
-            self.assertIn(f"{len(KINDS)} remaining differences", self.run_file("a.toml", ALL_NAMES + dropped, "--check").out)
+            self.assertIn(f"{len(KINDS) - 2} remaining differences", self.run_file("a.toml", ALL_NAMES + dropped, "--check").out)
         self.assertEqual(len(self.deleted("a.toml", ALL_NAMES + NOTHING)), len(KINDS))
         self.assertEqual(tomllib.loads(self.command("export")), {})
 
@@ -157,14 +158,37 @@ class OneNode(OwnersTest):
         answer = self.run_file("b.toml", 'prefixes = ["pay."]\n' + topic("shop.t", 'configs."retention.ms" = 1'))
         self.assertIn("topic 'shop.t', although its owner is shop", answer.err)
 
-    def test_a_dropped_right_is_reported_and_revoked(self):
-        self.apply("a.toml", SHOP + grant("shop.t") + grant("hr.t"), "--execute")
-        for rest in (grant("shop.t"), ""):
-            answer = self.run_file("a.toml", SHOP + rest, "--execute")
-            self.assertIn("hr.t", answer.out)
-            self.assertNotIn("no changes", answer.out)
-        self.assertEqual(self.deleted("a.toml", SHOP + grant("shop.t")), ["ACL"])
+    def test_a_dropped_right_is_revoked_without_prune(self):
+        user = '[[users]]\nname = "intern"\npassword_file = "password"\n'
+        self.command("acl create --allow-principal User:shop --operation read --topic shop.by-hand")
+        self.apply("b.toml", grant("shop.b"), "--execute")
+        self.apply("a.toml", SHOP + grant("shop.t") + grant("hr.t") + user, "--execute")
+        for rest, left in ((grant("shop.t"), ["shop.b", "shop.by-hand", "shop.t"]), ("", ["shop.b", "shop.by-hand"])):
+            self.apply("a.toml", SHOP + rest, "--execute")
+            self.assertEqual(sorted(acl["topic"] for acl in tomllib.loads(self.command("export"))["acls"]), left)
+            self.assertNotIn("intern", self.command("user list"))
+
+    def test_a_right_that_may_be_a_namesakes_stays_and_the_run_fails(self):
+        self.apply("one/cluster.toml", grant("hr.t"), "--execute")
+        answer = self.run_file("two/cluster.toml", grant("shop.t"), "--execute")
+        self.assertEqual(answer.code, 1)
+        self.assertRegex(answer.err, "hr.t.*applied from another path")
+        self.assertIn("hr.t", self.command("acl list"))
+        self.apply("two/cluster.toml", grant("shop.t"), "--execute", "--adopt")
         self.assertNotIn("hr.t", self.command("acl list"))
+
+    def test_a_password_follows_the_file_that_owns_its_user(self):
+        def changes(name, *flags):
+            return [step["detail"] for step in self.apply(name, user, "--execute", *flags)["steps"]]
+
+        user = '[[users]]\nname = "a&b"\npassword_file = "password"\n'
+        self.apply("a.toml", user, "--execute")
+        self.assertEqual(changes("a.toml"), [])
+        (self.folder / "password").write_text("n3w")
+        self.assertEqual(self.run_file("a.toml", user, "--check").code, DRIFT)
+        self.assertEqual((changes("b.toml"), changes("a.toml"), changes("a.toml")), ([], ["password"], []))
+        self.command("user set-password a&b --password-stdin")
+        self.assertEqual((changes("a.toml"), changes("b.toml", "--set-passwords")), (["password"], ["password"]))
 
     def test_check_tells_drift_and_a_plan_runs_only_as_it_was_read(self):
         text = SHOP + topic("shop.t")
@@ -212,7 +236,7 @@ class OneNode(OwnersTest):
 
 class Limited(OwnersTest):
     def test_an_older_cluster_version_has_no_owners_but_spares_and_reports(self):
-        self.use(Chronikd(["--version-compat=4"], SMALL))
+        self.use(Chronikd(["--version-compat=4"], SMALL + STORES_ACLS))
         text = SHOP + topic("shop.t") + topic("shop.idle") + grant("shop.t") + grant("hr.t")
         self.assertEqual(self.apply("a.toml", text, "--execute")["claims"], [])
         self.command("produce shop.t")
@@ -221,7 +245,7 @@ class Limited(OwnersTest):
         self.assertRegex("\n".join(plan["notes"]), "(?s)cluster version 5.*hr.t.*'shop.t' is spared")
 
     def test_a_user_without_an_owner_keeps_its_login_and_rights_while_it_has_clients(self):
-        self.use(SecureNode(more=SMALL))
+        self.use(SecureNode(security="authorization = false", more=SMALL))
         for user in ("shop.busy", "shop.idle"):
             self.command(f"user create {user} --password-stdin")
             self.command(f"acl create --allow-principal User:{user} --operation read --topic shop.t")

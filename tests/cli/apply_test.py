@@ -19,6 +19,7 @@ FOR_THREE_NODES = (SOURCE / "docs/cluster-file.md").read_text().split("```toml\n
 EXAMPLE = FOR_THREE_NODES.replace("replication_factor = 3", "replication_factor = 1")
 NOTHING = "topics = []\nqueues = []\nusers = []\nquotas = []\nacls = []\n"
 SMALL = "[groups]\noffsets_topic_partitions = 1\n"
+STORES_ACLS = "[security]\nauthorization = false\n"
 
 
 class FileTest(CtlTest):
@@ -51,7 +52,7 @@ class FileTest(CtlTest):
 class OneNode(FileTest):
     def setUp(self):
         super().setUp()
-        self.node = self.use(Chronikd(config=SMALL))
+        self.node = self.use(Chronikd(config=SMALL + STORES_ACLS))
 
     def test_prune_spares_the_topics_of_a_queue_that_stays(self):
         self.command("queue create w --topic jobs --dead-letters jobs.dead")
@@ -68,7 +69,7 @@ class OneNode(FileTest):
         exported = self.command("export")
         self.assertEqual({kind: len(entries) for kind, entries in tomllib.loads(exported).items()},
                          {"topics": 3, "queues": 1, "users": 1, "quotas": 2, "acls": 2})
-        self.use(Chronikd(config=SMALL))
+        self.use(Chronikd(config=SMALL + STORES_ACLS))
         planned = self.apply(exported)
         self.assertEqual(tomllib.loads(self.command("export")), {})
         self.assertEqual(self.apply(exported, "--execute"), planned)
@@ -125,6 +126,7 @@ class OneNode(FileTest):
         self.apply(EXAMPLE, "--execute")
         empty = 'prefixes = ["shop", "kafka"]\n' + NOTHING
         self.assertEqual(self.apply(empty), [])
+        self.refused(empty, "that did not end: .*was applied from this path")
         self.assertEqual(self.apply('prefixes = [""]', "--prune"), [])
         self.refused(NOTHING, "needs prefixes", "--prune")
         self.refused(EXAMPLE.replace('name = "shop.orders"', 'name = "shop.new"'), "the queue needs topic", "--prune")
@@ -161,10 +163,14 @@ class Remote(FileTest):
         self.refused(EXAMPLE, "needs alter on the cluster")
         self.ok(*grant, "alter", "--cluster")
         (self.file.parent / "passwords/shop").write_text("n3w")
-        self.assertEqual(self.apply(EXAMPLE, "--execute", "--set-passwords")[-1], "change user 'shop'")
+        self.assertEqual(self.apply('owner = "shop"\n' + EXAMPLE, "--execute")[-1], "change user 'shop'")
         login.write_text(login.read_text().replace("s3cret", "n3w"))
-        self.assertEqual(self.apply('prefixes = [""]\n' + NOTHING, "--prune", "--execute"),
+        self.assertEqual(self.apply('owner = "shop"\nprefixes = [""]\n' + NOTHING, "--prune"),
                          ["delete quota of user 'shop'", "delete queue 'shop.packers'", "delete topic 'shop.orders'"])
+        answer = ctl(*self.there, "apply", self.file, "--prune", "--execute")
+        self.assertEqual(answer.code, 1)
+        self.assertIn("has dropped 3 rights that did not end", answer.err)
+        self.assertNotIn("shop.orders", self.command("topic list"))
 
 
 class DevBroker(FileTest):

@@ -13,6 +13,7 @@ import unittest
 
 from chronik_process import Chronikd, deadline_for, free_ports, wait_until
 from cli.ctl_test import CtlTest, ctl
+from counting_relay import CountingRelay
 from secure_nodes import Authority, SecureNode
 
 PASSWORD = "s3cret =,pässword "
@@ -43,6 +44,13 @@ class LockedNode(Chronikd):
 
     def command(self):
         return [word for word in super().command() if word not in ("--listen", self.address)]
+
+
+class RecordingRelay(CountingRelay):
+    seen = b""
+
+    def note(self, data):
+        self.seen += data
 
 
 class SecurityCtlTest(CtlTest):
@@ -183,6 +191,23 @@ class Listeners(SecurityCtlTest):
                 ("TLS handshake", (*at("SASL_PLAINTEXT"), *self.client())),
                 ("certificate of .* is rejected", (*at("SASL_SSL"), *self.client(ssl_ca_location=stranger.cert)))):
             self.refused(1, reason, *options, "group", "list")
+
+    def test_no_new_password_crosses_a_listener_without_tls(self):
+        relay = self.enterContext(RecordingRelay(0))
+        self.start(SecureNode(authorization=True, args=["--advertised-listener", relay.address]))
+        relay.port = self.node.port
+        remote = ("--bootstrap", relay.address, *PATIENT)
+        file = self.node.root / "cluster.toml"
+        file.write_text('[[users]]\nname = "alice"\npassword_file = "password"\n')
+        (self.node.root / "password").write_text("s3cret3")
+        for command, password in ((("user", "create", "alice", "--password-stdin"), "s3cret1"),
+                                  (("user", "set-password", "alice", "--password-stdin"), "s3cret2"),
+                                  (("apply", file, "--execute"), "s3cret3"), (("apply", file, "--check"), "s3cret3")):
+            self.ok(*remote, *command, stdin=password)
+            for mechanism in ("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"):
+                self.ok(*self.there, *self.client(mechanism=mechanism, password=password), "group", "list")
+        self.assertIn(b"/v1/users/compare", relay.seen)
+        self.assertNotIn(b"s3cret", relay.seen)
 
     def test_a_certificate_for_another_host_is_rejected(self):
         self.start(LockedNode("127.0.0.2"))

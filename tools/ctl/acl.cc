@@ -8,6 +8,7 @@
 #include "kernel/metadata/acl.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/output.h"
+#include "tools/ctl/revocations.h"
 
 namespace chronik::ctl {
 namespace {
@@ -89,6 +90,7 @@ Json::Value ExpandAclOptions(const AclOptions& options) {
 
 // `outcome` follows the count in the line below the table; empty: no such line.
 int PrintAcls(const Globals& globals, const Json::Value& response, const std::string& outcome) {
+  AwaitRevocation(globals, response);
   std::set<std::string> warnings;
   for (const Json::Value& acl : response["acls"]) {
     if (acl.isMember("warning") && outcome != "deleted" && warnings.insert(acl["warning"].asString()).second)

@@ -11,7 +11,6 @@
 
 #include <cerrno>
 #include <filesystem>
-#include <iostream>
 #include <memory>
 #include <thread>
 
@@ -149,11 +148,9 @@ Json::Value PostAdmin(const Globals& globals, const std::string& target, const s
 }
 
 Json::Value PostAdminJson(const Globals& globals, const std::string& target, const Json::Value& body) {
-  if (globals.remote && !globals.client.tls() && body.isObject() && body.isMember("password"))
-    std::cerr << "chronikctl: warning: the password is sent without TLS\n";
   Json::StreamWriterBuilder builder;
   builder["indentation"] = "";
-  builder["emitUTF8"] = true;  // keeps the bytes of a password that is not valid UTF-8
+  builder["emitUTF8"] = true;  // keeps the bytes of a name or a password that is not valid UTF-8
   AdminAnswer answer = AskAdmin(globals, "POST", target, Json::writeString(builder, body));
   if (answer.status != 200) ThrowInvalidOrRefused(answer);
   return std::move(answer.body);

@@ -8,6 +8,8 @@
 #include "kernel/base/printable.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/output.h"
+#include "tools/ctl/passwords.h"
+#include "tools/ctl/revocations.h"
 
 namespace chronik::ctl {
 namespace {
@@ -34,16 +36,10 @@ std::string ReadPassword() {
   return password;
 }
 
-int PostUser(const Globals& globals, const std::string& action, const Json::Value& body, const std::string& outcome) {
-  const Json::Value response = PostAdminJson(globals, "/v1/users/" + action, body);
-  return PrintOutcome(globals, response, "user " + Printable(body["name"].asString()) + " " + outcome);
-}
-
-Json::Value UserWithPassword(const std::string& name) {
-  Json::Value body;
-  body["name"] = name;
-  body["password"] = ReadPassword();
-  return body;
+int PrintUser(const Globals& globals, const Json::Value& response, const std::string& name,
+              const std::string& outcome) {
+  AwaitRevocation(globals, response);
+  return PrintOutcome(globals, response, "user " + Printable(name) + " " + outcome);
 }
 
 }  // namespace
@@ -61,17 +57,17 @@ int UserList(const Globals& globals) {
 }
 
 int UserCreate(const Globals& globals, const std::string& name) {
-  return PostUser(globals, "create", UserWithPassword(name), "created");
+  return PrintUser(globals, PostPassword(globals, "create", name, ReadPassword()), name, "created");
 }
 
 int UserSetPassword(const Globals& globals, const std::string& name) {
-  return PostUser(globals, "set-password", UserWithPassword(name), "has a new password");
+  return PrintUser(globals, PostPassword(globals, "set-password", name, ReadPassword()), name, "has a new password");
 }
 
 int UserDelete(const Globals& globals, const std::string& name) {
   Json::Value body;
   body["name"] = name;
-  return PostUser(globals, "delete", body, "deleted");
+  return PrintUser(globals, PostAdminJson(globals, "/v1/users/delete", body), name, "deleted");
 }
 
 }  // namespace chronik::ctl

@@ -116,7 +116,7 @@ void AddAclStep(Plan::Verb verb, const Acl& acl, Plan& plan) {
   one["resource_name"] = acl.resource.name;
   plan.RequireAlterCluster("ACLs");
   plan.Add(verb, "ACL", security::Describe(acl), [&plan, creates, body] {
-    PostAdminJson(plan.globals(), creates ? "/v1/acls/create" : "/v1/acls/delete", body);
+    plan.NoteRevocation(PostAdminJson(plan.globals(), creates ? "/v1/acls/create" : "/v1/acls/delete", body));
   });
 }
 
@@ -143,10 +143,17 @@ void PlanSurplusAcl(const Acl& acl, const std::set<std::string>& principals, Pla
     plan.NoteDrift(object.label + " is not in the file, but stays; " +
                    (covered ? "--prune deletes it" : "it is outside the prefixes, so list, exclude or delete it"));
   } else if (MayBeOfCaller(acl, plan.globals())) {
-    plan.NoteDrift("an ACL is kept, because it may apply to this command: " + security::Describe(acl));
+    plan.NoteKeptRight(object, "an ACL is kept, because it may apply to this command: " + security::Describe(acl));
   } else if (principals.contains(acl.principal) || !plan.SparesForClients(object, acl.principal)) {
     AddAclStep(Plan::Verb::kDeleteAcl, acl, plan);
   }
+}
+
+// `listed` is the response of /v1/acls.
+void CheckNewAcl(const std::string& place, const Acl& acl, const Json::Value& listed) {
+  const Status binds =
+      security::CheckDenyBinds(acl, listed["authorization"].asBool(), listed["clients_have_groups"].asBool());
+  if (!binds.ok()) throw Failure(kUsage, place + ": " + binds.error().message);
 }
 
 void PlanAcls(const std::vector<Entry>& entries, Plan& plan) {
@@ -162,11 +169,14 @@ void PlanAcls(const std::vector<Entry>& entries, Plan& plan) {
     }
   });
   const Json::Value listed = GetAdmin(plan.globals(), "/v1/acls");
+  const std::set<Acl> live = AclsOfResponse(listed);
+  if (listed.isMember("refusal") && !std::ranges::includes(live, wanted))
+    throw Failure(kFailed, "ACLs: " + listed["refusal"].asString());
   for (const auto& [place, acl] : declared) {
+    if (!live.contains(acl)) plan.Attempt([&] { CheckNewAcl(place, acl, listed); });
     const std::string warning = security::WarningOf(acl, listed["clients_have_groups"].asBool());
     if (!warning.empty()) plan.Note(place + ": " + warning);
   }
-  const std::set<Acl> live = AclsOfResponse(listed);
   // Denials are created first and deleted last, so an interrupted run allows nothing that both states forbid.
   for (const AclPermission permission : {AclPermission::kDeny, AclPermission::kAllow}) {
     for (const Acl& acl : wanted) {

@@ -65,8 +65,8 @@ int ExportFile(const Line& line, const FileCommand& command) {
   return kOk;
 }
 
-// A kind that the file does not mention is planned only to report what the file has dropped: its rights in every
-// run, and the rest for --check and --prune. The client may lack the means to read such a kind.
+// A kind that the file does not mention is planned only for what the file has dropped: every run revokes its
+// rights, and --check and --prune report the rest. The client may lack the means to read such a kind.
 bool HasDroppedSection(const ObjectKind& kind, Plan& plan) {
   if (!metadata::IsOwnerOfAccess(kind.owner_kind) && !plan.options().check && !plan.options().prune) return false;
   try {
@@ -140,10 +140,12 @@ void AddApply(CLI::App* app, const LinePtr& line) {
       ->type_name("ID");
   apply->add_flag("--check", options.check, "Exit code 13 if the cluster differs from the file")->excludes(execute);
   apply->add_flag("--prune", options.prune,
-                  "Also deletes what the file lacks, within its prefixes; spares what others own or use");
+                  "Deletes all that the file lacks within its prefixes, not only its own users and ACLs; spares what "
+                  "others own or use");
   apply->add_flag("--adopt", options.adopt, "Takes over the file's objects that another file owns");
   apply->add_flag("--add-partitions", options.add_partitions, "Allows more partitions, which moves keys");
-  apply->add_flag("--set-passwords", options.set_passwords, "Also sets the passwords of existing users");
+  apply->add_flag("--set-passwords", options.set_passwords,
+                  "Sets all listed passwords, also equal ones and those of other owners");
   apply->add_option("--dev-broker", line->globals.dev_broker, "Set by `chronikd --dev --apply`: its listener")
       ->type_name("HOST:PORT");
 }

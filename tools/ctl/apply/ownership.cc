@@ -42,7 +42,8 @@ Ownership::Owner Ownership::Judge(const std::string& stored) const {
     return {Holder::kThisFile, same_place ? "" : "its owner " + owner + " was applied from another path"};
   }
   // Either the file has changed its prefixes, or another one is applied from the same path.
-  if (stored.ends_with(kPlaceMark + identity_.place)) return {Holder::kNone};
+  if (stored.ends_with(kPlaceMark + identity_.place))
+    return {Holder::kNone, "its owner " + owner + " was applied from this path"};
   return {Holder::kOtherFile, "its owner is " + owner};
 }
 

@@ -54,8 +54,27 @@ bool Plan::Concerns(const ManagedObject& object) {
   return !scope_.Excludes(object.name) && ((options_.prune && scope_.Covers(object.name)) || Owns(object));
 }
 
+// Two files of one name, both without `owner`, would otherwise revoke each other's rights at every run.
+bool Plan::Revokes(const ManagedObject& object) {
+  const std::string doubt = DoubtAbout(object);
+  if (doubt.empty() || options_.prune || options_.adopt) return true;
+  NoteKeptRight(object, object.label + " is not in the file, but stays, because " + doubt +
+                            "; --adopt deletes it. Give each file its own `owner`");
+  return false;
+}
+
 bool Plan::Prunes(const ManagedObject& object) {
-  if (Declares(object.label) || !Concerns(object)) return false;
+  if (Declares(object.label) || scope_.Excludes(object.name)) return false;
+  if (metadata::IsOwnerOfAccess(object.key)) {
+    const Ownership::Owner owner = ownership_.Of(object.key);
+    if (owner.holder == Holder::kThisFile) return Revokes(object);
+    // The file may have granted this right before it changed its prefixes.
+    if (owner.holder == Holder::kNone && !owner.reason.empty() && scope_.Covers(object.name) && !options_.prune) {
+      kept_rights_.push_back(object.label + " is not in the file, and " + owner.reason + "; --prune deletes it");
+      NoteDrift(kept_rights_.back());
+    }
+  }
+  if (!Concerns(object)) return false;
   const auto [holder, reason] = ownership_.Of(object.key);
   const std::string stays = object.label + " is no longer in the file, but stays";
   if (!absent_section_.empty()) {
@@ -64,8 +83,7 @@ bool Plan::Prunes(const ManagedObject& object) {
     NoteSpared(object, reason);
   } else if (holder == Holder::kUnknown) {
     NoteDrift(object.label + " is spared, because " + reason);
-  } else if (!scope_.Covers(object.name) && !object.key.starts_with(metadata::kOwnedAcl)) {
-    // A file takes back each right that it has granted, but nothing else outside its prefixes.
+  } else if (!scope_.Covers(object.name)) {
     NoteDrift(stays + ", because it is outside the prefixes; delete it by hand, or exclude it");
   } else if (!options_.prune) {
     NoteDrift(stays + "; --prune deletes it");
@@ -113,6 +131,11 @@ void Plan::NoteDrift(const std::string& text) {
   if (notes_.insert(text).second) ++drifts_;
 }
 
+void Plan::NoteKeptRight(const ManagedObject& object, const std::string& text) {
+  NoteDrift(text);
+  if (Owns(object)) kept_rights_.push_back(text);
+}
+
 void Plan::Declare(const std::string& object, const Entry& entry) {
   const auto [first, is_new] = places_.emplace(object, entry.Place());
   if (!is_new) entry.Refuse("", object + " is already declared at " + first->second);
@@ -123,13 +146,19 @@ bool Plan::Deletes(const std::string& object) const {
                              [&](const Step& step) { return step.verb == Verb::kDelete && step.object == object; });
 }
 
+bool Plan::MayAlterCluster() {
+  if (!globals_.remote) return true;
+  if (!may_alter_cluster_) {
+    protocol::DescribeClusterRequest request;
+    request.include_cluster_authorized_operations = true;
+    const auto response = Ask<protocol::DescribeClusterResponse>(globals_, request);
+    may_alter_cluster_ = IsAuthorized(response.cluster_authorized_operations, metadata::AclOperation::kAlter);
+  }
+  return *may_alter_cluster_;
+}
+
 void Plan::RequireAlterCluster(const std::string& object) {
-  if (!globals_.remote || may_alter_cluster_) return;
-  protocol::DescribeClusterRequest request;
-  request.include_cluster_authorized_operations = true;
-  const auto response = Ask<protocol::DescribeClusterResponse>(globals_, request);
-  may_alter_cluster_ = IsAuthorized(response.cluster_authorized_operations, metadata::AclOperation::kAlter);
-  if (!may_alter_cluster_) throw Failure(kFailed, object + ": authorization failed: this needs alter on the cluster");
+  if (!MayAlterCluster()) throw Failure(kFailed, object + ": authorization failed: this needs alter on the cluster");
 }
 
 void Plan::Add(Verb verb, const std::string& object, const std::string& detail, std::function<void()> run) {
@@ -215,7 +244,12 @@ int Plan::Finish() {
   }
   RunSteps(out["steps"]);
   for (const auto& [key, label] : ownership_.claims()) out["claims"].append(label);
+  revocations_.Await(globals_);
   PrintOutcome(globals_, out, Summary());
+  if (options_.execute && !kept_rights_.empty()) {
+    throw Failure(kFailed, "the file has dropped " + Counted(kept_rights_.size(), "right") +
+                               " that did not end: " + kept_rights_.front());
+  }
   if (options_.check && drift) return kDrift;
   return kOk;
 }

@@ -14,6 +14,7 @@
 #include "kernel/metadata/acl.h"
 #include "tools/ctl/apply/ownership.h"
 #include "tools/ctl/command.h"
+#include "tools/ctl/revocations.h"
 
 namespace chronik::ctl {
 
@@ -53,11 +54,14 @@ class Plan {
   void Claim(const ManagedObject& object);
   // Whether an object that the file lacks may be of concern to Prunes.
   bool Concerns(const ManagedObject& object);
-  // Whether an object that the file lacks is to be deleted. Otherwise it notes why not, if that is of interest.
+  // Whether an object that the file lacks is to be deleted. Otherwise it notes why not, if that is of interest. The
+  // file's own users and ACLs need no --prune.
   bool Prunes(const ManagedObject& object);
   // Likewise for a part that the entry of an object lacks, such as "retention.ms=5".
   bool Resets(const ManagedObject& object, const std::string& part);
   bool Owns(const ManagedObject& object) { return ownership_.Of(object.key).holder == Ownership::Holder::kThisFile; }
+  // Whether the file owns an object that it declares, or will after this run.
+  bool Manages(const ManagedObject& object) { return Owns(object) || ownership_.claims().contains(object.key); }
   // Why an object that Prunes has chosen may be another's after all. Empty if it is certainly this file's.
   std::string DoubtAbout(const ManagedObject& object);
   // Whether a user or an ACL that Prunes has chosen is to stay, because it may be another's and has clients.
@@ -68,6 +72,7 @@ class Plan {
   void Declare(const std::string& object, const Entry& entry);
   bool Declares(const std::string& object) const { return places_.contains(object); }
   bool Deletes(const std::string& object) const;
+  bool MayAlterCluster();
   // Stands in for validate_only, which the changes of users and ACLs lack.
   void RequireAlterCluster(const std::string& object);
 
@@ -75,6 +80,10 @@ class Plan {
   void Note(const std::string& text) { notes_.insert(text); }
   // Reports a difference from the file that stays, and that --check counts.
   void NoteDrift(const std::string& text);
+  // Likewise for a user or an ACL that Prunes has chosen. If the file owns it, --execute ends with a failure.
+  void NoteKeptRight(const ManagedObject& object, const std::string& text);
+  // Takes the response to a step that may end a right. The run ends only once all nodes follow it.
+  void NoteRevocation(const Json::Value& response) { revocations_.Note(response); }
   // Prints the steps, and with --execute carries them out.
   int Finish();
 
@@ -90,6 +99,7 @@ class Plan {
   std::string Summary() const;
   void RunSteps(Json::Value& done);
   void RecordOwners();
+  bool Revokes(const ManagedObject& object);
 
   const Globals& globals_;
   const ApplyOptions options_;
@@ -102,7 +112,9 @@ class Plan {
   std::vector<Step> steps_;
   std::set<std::string> notes_;
   size_t drifts_ = 0;
-  bool may_alter_cluster_ = false;
+  std::vector<std::string> kept_rights_;
+  Revocations revocations_;
+  std::optional<bool> may_alter_cluster_;
 };
 
 inline std::string ObjectName(const std::string& noun, const std::string& name) { return noun + " '" + name + "'"; }

@@ -2,10 +2,13 @@
 // The [[users]] of a cluster file.
 #include <chronik/sdk/secret_file.h>
 
+#include <filesystem>
+
 #include "kernel/metadata/owners.h"
 #include "kernel/security/scram.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/apply/object_kind.h"
+#include "tools/ctl/passwords.h"
 
 namespace chronik::ctl {
 namespace {
@@ -33,18 +36,38 @@ std::string DeclaredPassword(const Entry& entry) try {
   entry.Refuse("password_file", error.what());
 }
 
-void AddUserStep(Plan::Verb verb, const std::string& route, const Json::Value& body, Plan& plan) {
-  const std::string object = ObjectName("user", body["name"].asString());
+void AddUserStep(Plan::Verb verb, const std::string& name, std::function<Json::Value()> post, Plan& plan) {
+  const std::string object = ObjectName("user", name);
+  const bool changes = verb == Plan::Verb::kChange || verb == Plan::Verb::kChangeOwnPassword;
   plan.RequireAlterCluster(object);
-  plan.Add(verb, object, route == "set-password" ? "password" : "",
-           [&plan, route, body] { PostAdminJson(plan.globals(), "/v1/users/" + route, body); });
+  plan.Add(verb, object, changes ? "password" : "", [&plan, post = std::move(post)] { plan.NoteRevocation(post()); });
 }
 
 ManagedObject ManagedUser(const std::string& name) {
   return {ObjectName("user", name), metadata::OwnerKey(metadata::kOwnedUser, name), name};
 }
 
-void PlanUser(const Entry& entry, const std::set<std::string>& live, Plan& plan) {
+// `stored` is read for the first user that needs it.
+bool NeedsNewPassword(const Entry& entry, const std::string& name, std::optional<StoredPasswords>& stored, Plan& plan) {
+  if (!entry.Has("password_file")) return false;
+  if (plan.options().set_passwords) return true;
+  const auto stays = [&](const std::string& reason) {
+    plan.Note("the password of " + ObjectName("user", name) + " is not compared, because " + reason);
+    return false;
+  };
+  if (!plan.Manages(ManagedUser(name))) return stays("the file does not own the user; --set-passwords sets it");
+  // An export names files that it cannot write.
+  if (std::error_code error; !std::filesystem::exists(entry.Path("password_file"), error) && !error)
+    return stays("its password_file does not exist");
+  if (!plan.MayAlterCluster()) return stays("that needs alter on the cluster");
+  if (!stored) stored.emplace(plan.globals());
+  const std::optional<bool> matches = stored->Matches(name, DeclaredPassword(entry));
+  if (!matches && plan.options().check) return stays("this broker cannot; --execute sets it");
+  return !matches.value_or(false);
+}
+
+void PlanUser(const Entry& entry, const std::set<std::string>& live, std::optional<StoredPasswords>& stored,
+              Plan& plan) {
   if (entry.Has("name")) plan.Declare(ObjectName("user", entry.String("name")), entry);
   if (entry.Has("password")) entry.Refuse("password", "a password does not belong in this file; use password_file");
   entry.AllowOnly({"name", "password_file"});
@@ -54,32 +77,32 @@ void PlanUser(const Entry& entry, const std::set<std::string>& live, Plan& plan)
                              std::to_string(name.size()));
   plan.Claim(ManagedUser(name));
   const bool exists = live.contains(name);
-  if (exists && !entry.Has("password_file")) return;
-  if (exists && !plan.options().set_passwords)
-    return plan.Note("the passwords of existing users are not compared; --set-passwords sets them");
-  Json::Value body;
-  body["name"] = name;
-  body["password"] = DeclaredPassword(entry);
+  if (exists && !NeedsNewPassword(entry, name, stored, plan)) return;
+  const auto post = [&plan, exists, name, password = DeclaredPassword(entry)] {
+    return PostPassword(plan.globals(), exists ? "set-password" : "create", name, password);
+  };
   const Plan::Verb change =
       name == plan.globals().client.username ? Plan::Verb::kChangeOwnPassword : Plan::Verb::kChange;
-  entry.Blame("name", [&] {
-    AddUserStep(exists ? change : Plan::Verb::kCreate, exists ? "set-password" : "create", body, plan);
-  });
+  entry.Blame("name", [&] { AddUserStep(exists ? change : Plan::Verb::kCreate, name, post, plan); });
 }
 
 void PlanUsers(const std::vector<Entry>& entries, Plan& plan) {
   const std::set<std::string> live = ReadUsers(plan.globals());
-  plan.ForEach(entries, [&](const Entry& entry) { PlanUser(entry, live, plan); });
+  std::optional<StoredPasswords> stored;
+  plan.ForEach(entries, [&](const Entry& entry) { PlanUser(entry, live, stored, plan); });
   for (const std::string& name : live) {
     if (!plan.Prunes(ManagedUser(name))) continue;
     if (name == plan.globals().client.username) {
-      plan.NoteDrift(ObjectName("user", name) + " is kept, because this command logs in with it");
+      plan.NoteKeptRight(ManagedUser(name),
+                         ObjectName("user", name) + " is kept, because this command logs in with it");
       continue;
     }
     if (plan.SparesForClients(ManagedUser(name), "User:" + name)) continue;
     Json::Value body;
     body["name"] = name;
-    AddUserStep(Plan::Verb::kDelete, "delete", body, plan);
+    AddUserStep(
+        Plan::Verb::kDelete, name, [&plan, body] { return PostAdminJson(plan.globals(), "/v1/users/delete", body); },
+        plan);
   }
 }
 

@@ -12,8 +12,8 @@
 #include "kernel/config/text.h"
 #include "kernel/security/crypto.h"
 #include "kernel/security/first_user_text.h"
-#include "kernel/security/scram.h"
 #include "tools/ctl/output.h"
+#include "tools/ctl/passwords.h"
 #include "tools/ctl/setup/cluster_folder.h"
 
 namespace chronik::ctl {
@@ -97,14 +97,6 @@ std::string InitialConfig(const std::vector<config::Peer>& nodes, const config::
   return text + "first_user_file = " + QuoteToml(InstalledPath(kFirstUserName)) + "\n";
 }
 
-std::string HashesOfFirstUser(const std::string& name, const std::string& password) {
-  metadata::ChangeUser user{name, {}};
-  for (const auto mechanism : {metadata::ScramMechanism::kSha256, metadata::ScramMechanism::kSha512})
-    user.credentials[mechanism] =
-        security::CredentialOfPassword(mechanism, password, SecretBytes(security::kSaltBytes));
-  return security::FormatFirstUser(user);
-}
-
 // The profile has its own copy of the CA's certificate, so that the cluster's folder can be locked away.
 std::vector<PrivateFile> ProfileFiles(const std::filesystem::path& path, const std::vector<config::Peer>& nodes,
                                       const ClusterFolder& folder, const std::string& user,
@@ -133,7 +125,7 @@ int InitCluster(const Globals& globals, const InitOptions& options) {
 
   const ClusterFolder folder = ClusterFolder::Create(path);
   const std::string password = security::EncodeBase64(SecretBytes(kPasswordBytes), security::Base64::kUrl);
-  const std::string hashes = HashesOfFirstUser(options.user, password);
+  const std::string hashes = security::FormatFirstUser(HashPassword(options.user, password));
   const std::filesystem::path profile_path = NewProfilePath(profile);
   std::vector<PrivateFile> files = folder.OwnFiles();
   std::ranges::move(ProfileFiles(profile_path, nodes, folder, options.user, password), std::back_inserter(files));
