@@ -35,6 +35,11 @@ class Config {
   // In the order of the manual; the chosen plugins' options follow their `plugin` key.
   const std::vector<Entry>& entries() const { return entries_; }
   const Entry* Find(std::string_view name) const;  // "broker.listen"; null: no such key
+  // Whether a file, a variable or a flag sets the key, even if to its default.
+  bool IsWritten(std::string_view name) const {
+    const Entry* const entry = Find(name);
+    return entry != nullptr && entry->origin.layer != Origin::Layer::kDefault;
+  }
 
   // The value of a key that exists and is held as T; anything else is a bug of the caller and stops the process.
   template <class T>

@@ -26,11 +26,6 @@ struct Findings {
     const std::string name = Text("plugins." + kind + ".plugin");
     return !name.empty() && name != "none";
   }
-  // Whether a file, a variable or a flag sets the key, even if to its default.
-  bool IsWritten(std::string_view name) const {
-    const Entry* const entry = config.Find(name);
-    return entry != nullptr && entry->origin.layer != Origin::Layer::kDefault;
-  }
   // Tells an operator how to give a key a value, in a file and in a container.
   std::string Line(std::string_view name, std::string_view value) const {
     const Entry* const entry = config.Find(name);

@@ -15,7 +15,7 @@ namespace {
 
 void FindIgnoredPeers(Findings& found) {
   constexpr std::string_view kEnabled = "cluster.enabled";
-  if (found.IsWritten(kEnabled)) return;
+  if (found.config.IsWritten(kEnabled)) return;
   const std::string what = "has no effect, so this node would run alone. Write " + found.Line(kEnabled, "true") +
                            ". To run alone, write enabled = false";
   if (!found.Get<std::vector<Peer>>("cluster.peers.nodes").empty()) found.Add("cluster.peers.nodes", what);
@@ -46,7 +46,7 @@ void FindIgnoredNodeCertificates(Findings& found) {
 
 void FindIgnoredRights(Findings& found) {
   constexpr std::string_view kAuthorization = "security.authorization";
-  if (found.IsWritten(kAuthorization)) return;
+  if (found.config.IsWritten(kAuthorization)) return;
   const std::string what = "has no effect, so every client could do everything. Write " +
                            found.Line(kAuthorization, "true") + ". To enforce nothing yet, write authorization = false";
   if (!found.Get<StringList>("security.super_users").empty()) found.Add("security.super_users", what);

@@ -177,11 +177,8 @@ std::string FormatListeners(const std::vector<Listener>& listeners) {
 }
 
 bool HasDefaultListener(const Config& config) {
-  const auto is_set = [&](const char* name) {
-    return config.Find(name) != nullptr && config.Find(name)->origin.layer != Origin::Layer::kDefault;
-  };
-  return ValueOr<std::vector<Listener>>(config, "broker.listeners").empty() || is_set("broker.listen") ||
-         is_set("broker.advertised_listener");
+  return ValueOr<std::vector<Listener>>(config, "broker.listeners").empty() || config.IsWritten("broker.listen") ||
+         config.IsWritten("broker.advertised_listener");
 }
 
 std::vector<Listener> NamedListeners(const Config& config) {

@@ -36,7 +36,7 @@ std::string AnyProtection(const Findings& found) {
 // broker.advertised_listener alone opens the default listener, and is easily taken for the address of a named one.
 void CheckUnnamedListener(Findings& found) {
   const auto address = found.Get<HostPort>("broker.listen");
-  if (!HasDefaultListener(found.config) || found.IsWritten("broker.listen") || address.IsLoopback() ||
+  if (!HasDefaultListener(found.config) || found.config.IsWritten("broker.listen") || address.IsLoopback() ||
       !FirstListener(found, RequiresLogin))
     return;
   found.Add("broker.advertised_listener",
@@ -48,7 +48,7 @@ void CheckUnnamedListener(Findings& found) {
 void CheckAnonymousClients(Findings& found, const std::string& protection) {
   const auto open =
       FirstListener(found, [](const Listener& one) { return !one.listen.IsLoopback() && !RequiresLogin(one); });
-  if (!open || found.IsWritten(kAuthorizationKey)) return;
+  if (!open || found.config.IsWritten(kAuthorizationKey)) return;
   found.Add(kAuthorizationKey, "anybody who reaches " + open->listen.ToString() +
                                    " could read, write and delete every topic, although " + protection +
                                    ". Give that listener a login, or write " + found.Line(kAuthorizationKey, "true") +
@@ -69,7 +69,7 @@ void CheckClearTextLogins(Findings& found) {
 
 void CheckPortBetweenNodes(Findings& found, const std::string& protection) {
   const std::string listen = found.Text("plugins.transport.listen");
-  if (!IsExposed(listen) || found.Text(kNodeTlsKey) != "off" || found.IsWritten(kNodeTlsKey)) return;
+  if (!IsExposed(listen) || found.Text(kNodeTlsKey) != "off" || found.config.IsWritten(kNodeTlsKey)) return;
   found.Add(kNodeTlsKey, "anybody who reaches " + listen + " could join as a node and read all records, although " +
                              protection + ". Write " + found.Line(kNodeTlsKey, R"("required")") +
                              R"(, and secret_file = "FILE"; a running cluster goes through "accept" and "prefer" )"

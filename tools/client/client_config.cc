@@ -109,7 +109,6 @@ void SetClientProperty(const Property& property, const std::string& where, Clien
   if (ResemblesServersKey(key))
     client.servers_mistake = where + ": '" + key +
                              (property.java.empty() ? "' is empty" : "' is unknown; did you mean 'bootstrap.servers'?");
-  if (key == "security.protocol") client.names_protocol = true;
   if (key == "bootstrap.servers") {
     client.bootstrap_servers = property.java;
   } else if (const auto own = MemberNamed(kClientProperties, key)) {

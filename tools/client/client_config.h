@@ -20,8 +20,7 @@ struct ClientConfig {
   bool NamesServer(const std::string& address) const;
 
   std::string protocol = "plaintext";  // in lower case, as a listener's
-  bool names_protocol = false;
-  std::string ca_location;  // empty: the system's authorities
+  std::string ca_location;             // empty: the system's authorities
   std::string certificate_location;
   std::string key_location;
   std::string key_password;
