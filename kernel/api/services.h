@@ -37,7 +37,6 @@ struct SecurityServices {
   std::function<void(std::unique_ptr<Call>)> admin = {};  // serves ChronikAdmin; may be empty
   QuotaHosts* hosts = nullptr;                            // null: no host name has an address
   const std::vector<Instant>* lease_ends = nullptr;       // by shard; null: the users and ACLs are always current
-  bool refuses_acls = false;  // security.authorization is not written, so stored ACLs would be ignored unasked
 };
 
 class Services {

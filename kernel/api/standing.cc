@@ -4,19 +4,6 @@
 #include <string>
 
 namespace chronik::api {
-namespace {
-
-void CloseAndAudit(Call& call, const std::string& why) {
-  const security::Session& session = call.session;
-  if (security::AuditSink* const audit = call.services.security().audit) {
-    audit->Record({security::AuditEvent::Kind::kAuthenticationFailed,
-                   session.identified() ? session.principal() : session.claimed_user(), session.listener(),
-                   session.address(), "connection", why});
-  }
-  call.Close(why);
-}
-
-}  // namespace
 
 bool DependsOnMetadata(const Call& call) {
   const security::Session& session = call.session;
@@ -27,11 +14,14 @@ bool DependsOnMetadata(const Call& call) {
 }
 
 void CloseForEndedLease(Call& call) {
-  CloseAndAudit(call, "this node could not confirm its users and ACLs within security.max_metadata_age");
-}
-
-void CloseForIgnoredAcls(Call& call) {
-  CloseAndAudit(call, "the cluster has ACLs, and security.authorization is not set on this node");
+  const std::string why = "this node could not confirm its users and ACLs within security.max_metadata_age";
+  const security::Session& session = call.session;
+  if (security::AuditSink* const audit = call.services.security().audit) {
+    audit->Record({security::AuditEvent::Kind::kAuthenticationFailed,
+                   session.identified() ? session.principal() : session.claimed_user(), session.listener(),
+                   session.address(), "connection", why});
+  }
+  call.Close(why);
 }
 
 }  // namespace chronik::api

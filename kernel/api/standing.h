@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells whether this node can decide about a client: its users and ACLs must be current (decision 70), and it must not
-// ignore ACLs unless it was told to.
+// Tells whether this node's users and ACLs are current enough to decide about a client (decision 70).
 #pragma once
 
 #include "kernel/api/call.h"
@@ -15,12 +14,7 @@ inline bool LeaseCovers(const Call& call, Instant now) {
   return ends == nullptr || now < (*ends)[call.shard.value] || !DependsOnMetadata(call);
 }
 
-inline bool IgnoresAcls(const Call& call, const metadata::MetadataImage& image) {
-  return call.services.security().refuses_acls && image.clients().acls.size() != 0;
-}
-
-// These two close the connection without an error code, so that the client retries (decision 48), and audit why.
+// Closes the connection without an error code, so that the client retries (decision 48), and audits why.
 void CloseForEndedLease(Call& call);
-void CloseForIgnoredAcls(Call& call);
 
 }  // namespace chronik::api

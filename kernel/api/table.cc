@@ -122,7 +122,6 @@ void Serve(const ApiEntry& api, CallPtr call) {
     if (!usable.ok()) return call->Close(usable.error().message);
   }
   if (!LeaseCovers(*call, call->times.began)) return CloseForEndedLease(*call);
-  if (IgnoresAcls(*call, *image)) return CloseForIgnoredAcls(*call);
   call->throttle.Begin(*image, call->header.client_id ? std::string_view(*call->header.client_id) : "");
   if (call->throttle.Find(metadata::QuotaKind::kRequestPercent) == nullptr) return api.handle(std::move(call));
   const Origin keeps_session = call->origin;

@@ -41,7 +41,8 @@ inline constexpr auto kConditions = std::to_array<Condition>({
      "depend on them.",
      "Restore its links, or a majority of the metadata's voters. Its admin socket stays open."},
     {"ignored_acls", Level::kFault, "", "ChronikUnhealthy",
-     "The cluster has ACLs, and `security.authorization` is not set on a node. That node serves no client.",
+     "The cluster has ACLs, and `security.authorization` is not set on a node. That node enforces none, and will not "
+     "start again.",
      "Write `authorization = true` or `false` there and restart it, or delete the ACLs."},
     {"offline", Level::kFault, "", "ChronikOfflinePartitions",
      "A partition has too few live replicas to elect a leader.",

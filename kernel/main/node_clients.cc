@@ -42,7 +42,6 @@ api::SecurityServices Node::Impl::ClientServices() const {
   for (const auto& shard : shards) executors.push_back(shard.get());
   api::SecurityServices out = security->services();
   out.lease_ends = rights->lease_ends();
-  out.refuses_acls = !rights->AcceptsAcls().ok();
   out.admin = std::bind_front(
       &RemoteAdmin::Serve, std::make_shared<RemoteAdmin>(setup.config.Get<std::string>("admin.remote"), admin_api.get(),
                                                          admin_thread.get(), std::move(executors)));

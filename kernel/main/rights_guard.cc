@@ -16,13 +16,8 @@ namespace {
 constexpr std::chrono::seconds kFirstLeaseWait{5};
 constexpr std::chrono::seconds kConfirmationTimeout{3};
 constexpr int kElectionsPerDefaultLease = 5;
-constexpr metadata::ClusterVersion kRightsLeaseVersion = 6;
 constexpr const char* kAuthorizationLines =
     "write `authorization = true` in [security] to enforce ACLs, or `authorization = false` to only store them";
-
-bool IsWritten(const config::Config& config, std::string_view key) {
-  return config.Find(key)->origin.layer != config::Origin::Layer::kDefault;
-}
 
 bool HasLoginsOrAcls(const config::Settings& settings) {
   return settings.security.authorization || std::ranges::any_of(settings.broker.listeners, &config::Listener::sasl);
@@ -30,7 +25,7 @@ bool HasLoginsOrAcls(const config::Settings& settings) {
 
 Duration MaxMetadataAge(const Setup& setup) {
   const Duration age = setup.settings.security.max_metadata_age;
-  if (IsWritten(setup.config, "security.max_metadata_age")) return age;
+  if (setup.config.IsWritten("security.max_metadata_age")) return age;
   return std::max<Duration>(age, kElectionsPerDefaultLease * setup.settings.raft.election_timeout);
 }
 
@@ -41,7 +36,7 @@ RightsGuard::RightsGuard(broker::BrokerNode& node, const Setup& setup)
     : controller_(node.controller()),
       executor_(controller_.context().executor),
       needs_lease_(node.settings().clustered() && HasLoginsOrAcls(setup.settings)),
-      refuses_acls_(!IsWritten(setup.config, "security.authorization") && !setup.apply),
+      refuses_acls_(!setup.config.IsWritten("security.authorization") && !setup.apply),
       max_age_(MaxMetadataAge(setup)),
       lease_ends_(controller_.context().shards.size(), Instant::min()),
       timer_(executor_) {
@@ -120,7 +115,7 @@ void RightsGuard::FindUnreached(Callback<admin::Unreached> done) {
       if (!answers[i].ok() && answers[i].error().code != ErrorCode::kUnsupportedVersion)
         unreached.nodes.push_back(others[i]);
     }
-    if (controller_.metadata().image()->cluster_version() >= kRightsLeaseVersion)
+    if (controller_.metadata().image()->cluster_version() >= metadata::kRightsLeaseVersion)
       unreached.refuse_in = std::max<Duration>(end - executor_.Now(), Duration(0));
     done(std::move(unreached));
   };
@@ -141,7 +136,7 @@ std::vector<model::Finding> RightsGuard::Findings() const {
   }
   if (IgnoresAcls()) {
     found.push_back(health::Found(
-        "ignored_acls", std::string("the cluster has ACLs, so it serves no client; ") + kAuthorizationLines, true));
+        "ignored_acls", std::string("it enforces none of the ACLs of the cluster; ") + kAuthorizationLines, true));
   }
   return found;
 }

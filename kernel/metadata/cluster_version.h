@@ -35,6 +35,7 @@ inline constexpr ClusterVersion kResourceConfigsVersion = 4;  // ChangeResourceC
 inline constexpr ClusterVersion kLinkOwnersVersion = 4;       // claims, copied offsets, cuts, updates, failback
 inline constexpr ClusterVersion kSegmentsVersion = 5;         // segments and the tier's end in checkpoints
 inline constexpr ClusterVersion kDeferredSyncVersion = 5;     // durability=replicated
+inline constexpr ClusterVersion kRightsLeaseVersion = 6;      // every node heeds security.max_metadata_age
 inline constexpr ClusterVersion kNewestClusterVersion = 6;
 
 // The version's name in Kafka's ApiVersions and UpdateFeatures (KIP-584).

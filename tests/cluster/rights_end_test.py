@@ -124,7 +124,7 @@ class UnsetAuthorization(unittest.TestCase):
         node.start()
         self.assertEqual(len(admin(node, "GET", "/v1/acls")[1]["acls"]), 1)
 
-    def test_a_running_node_serves_no_client_while_it_would_ignore_an_acl(self):
+    def test_a_running_node_that_ignores_an_acl_is_a_fault_but_keeps_its_clients(self):
         def serves():
             with contextlib.closing(connect(unset.address)) as connection:
                 return is_served(connection)
@@ -133,12 +133,11 @@ class UnsetAuthorization(unittest.TestCase):
         written, unset = cluster.nodes.values()
         written.env["CHRONIK_SECURITY_AUTHORIZATION"] = "true"
         self.enterContext(cluster)
-        self.assertTrue(serves())
         self.assertEqual(ctl(written, *DENY_INTERN).returncode, 0)
-        self.assertFalse(serves())
         wait_until(lambda: "ignored_acls" in faults(written), 60, "health names the cause")
+        self.assertTrue(serves())
         self.assertEqual(ctl(written, "acl", "delete", "--all").returncode, 0)
-        wait_until(serves, 60, "the node serves again")
+        wait_until(lambda: "ignored_acls" not in faults(written), 60, "the fault ends")
 
 
 if __name__ == "__main__":
