@@ -23,10 +23,10 @@ def trusting_anybody() -> ssl.SSLContext:
 def ask_kafka(host: str, port: int, tls: bool, api: str, version: int, **request: object) -> str:
     """The response as text; empty if the port is closed, or the broker ends the connection."""
     connection = Connection(f"{host}:{port}", deadline_for(10))
-    with contextlib.suppress(OSError), socket.create_connection(connection.address, connection.timeout) as plain:
-        with trusting_anybody().wrap_socket(plain) if tls else plain as stream, stream.makefile("rb") as reader:
-            connection.socket, connection.stream = stream, reader
-            return repr(connection.ask(api, version, **request))
+    with (contextlib.suppress(OSError), socket.create_connection(connection.address, connection.timeout) as plain,
+          trusting_anybody().wrap_socket(plain) if tls else plain as stream, stream.makefile("rb") as reader):
+        connection.socket, connection.stream = stream, reader
+        return repr(connection.ask(api, version, **request))
     return ""
 
 

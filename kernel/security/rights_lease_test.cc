@@ -7,8 +7,7 @@
 namespace chronik::security {
 namespace {
 
-using std::chrono_literals::operator""s;
-using std::chrono_literals::operator""ms;
+using namespace std::chrono_literals;
 
 constexpr Instant kLeaseStart = Instant() + 100s;
 

@@ -163,7 +163,8 @@ class Chart(unittest.TestCase):
             self.assertEqual(run(*kcat, "-C", "-e", "-q"), stranger.RECORD + "\n")
             for pod in pods:
                 self.assertEqual(stranger.leaks(pod.address), set())
-            self.check_scrape(pods[1], render("--set=monitoring.podMonitor=true")["PodMonitor"][0]["spec"]["podMetricsEndpoints"][0])
+            [monitor] = render("--set=monitoring.podMonitor=true")["PodMonitor"]
+            self.check_scrape(pods[1], monitor["spec"]["podMetricsEndpoints"][0])
             self.assertNotIn("can join the cluster", (pods[0].root / "log").read_text())
 
     def test_the_port_between_nodes_is_open_if_the_values_say_so(self):
