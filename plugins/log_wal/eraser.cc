@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <cstring>
 #include <vector>
 
@@ -133,20 +134,49 @@ int Eraser::Run(const EraseSchedule::Task& task) {
 
 // Every lane goes on in an unused file. The flusher then empties the old ones, and the pool removes them.
 int Eraser::EraseJournal() {
+  const std::vector<Lane*> lanes = store_.lanes_.Started();
   {
     const std::scoped_lock lock(store_.flush_mutex_);
+    renewals_ += lanes.size();
     journal_late_ns_ = host_.NowNs() + period_ns() / 2;
   }
   store_.pool_.DiscardUsed();
-  for (Lane* const lane : store_.lanes_.Started()) {
+  for (Lane* const lane : lanes) {
     Lane::Operation renewal;
     renewal.has_record = false;
     renewal.renews = true;
-    renewal.done.fn = [](void*, uint64_t, chr_status, chr_str) noexcept {};
+    renewal.done.ctx = this;
+    renewal.done.fn = [](void* self, uint64_t, chr_status, chr_str) noexcept {
+      static_cast<Eraser*>(self)->OnRenewed();
+    };
     lane->EnqueueOwn(std::move(renewal));
   }
   if (store_.pool_.RemoveDiscarded() != 0) EraseAfter(store_.options().flush_retry_ns, {Erasure::kTrash});
   return 0;
+}
+
+void Eraser::OnRenewed() {
+  const std::scoped_lock lock(store_.flush_mutex_);
+  --renewals_;
+  store_.room_made_.notify_all();
+}
+
+// The one log that a decommissioned node keeps is the metadata's, so this costs a few syncs.
+void Eraser::FinishIfVacated() {
+  constexpr std::chrono::seconds kWaitMax{5};
+  {
+    const std::scoped_lock lock(store_.groups_mutex_);
+    if (!has_destroyed_.load() || store_.groups_.size() > 1) return;
+  }
+  const uint64_t epoch = store_.pool_.epoch();
+  EraseAfter(0, {Erasure::kJournal});
+  std::unique_lock lock(store_.flush_mutex_);
+  store_.emptying_ = true;
+  store_.flush_wake_.notify_all();
+  store_.room_made_.wait_for(lock, kWaitMax, [&] {
+    return store_.fatal() || store_.flush_error_ != 0 ||
+           (store_.pool_.epoch() > epoch && renewals_ == 0 && store_.retired_.empty());
+  });
 }
 
 // The locks keep the segments from growing, and new appends go to the journal meanwhile. Their holders may be waiting

@@ -3,6 +3,7 @@
 // log, and the journal. The work runs on the flusher's thread, and only a deletion or a start causes any.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <optional>
 
@@ -25,6 +26,9 @@ class Eraser {
 
   // Any thread, with no mutex of the store held.
   void NoteDeletion(Group& group, bool disk_is_full = false);
+  void NoteDestruction() { has_destroyed_.store(true); }
+  // Before a stop. A store that has given up its logs may never start again, so it erases its journal at once.
+  void FinishIfVacated();
   void EraseAfter(uint64_t delay_ns, EraseSchedule::Task task);
   // Deletions are collected for half of the delay. The other half is for the work.
   uint64_t period_ns() const;
@@ -42,6 +46,7 @@ class Eraser {
   std::optional<EraseSchedule::Task> TakeDue(uint64_t now_ns, bool may_yield);
   int Run(const EraseSchedule::Task& task);
   int EraseJournal();
+  void OnRenewed();
   int EraseSegments(const GroupPtr& group);
   int ErasePrefix(const GroupPtr& group);
   int ErasePrefixInPlace(Group& group, const Segment& first, uint64_t first_index, bool may_write);
@@ -55,6 +60,8 @@ class Eraser {
   Trash trash_;
   EraseSchedule schedule_;
   uint64_t journal_late_ns_ = 0;  // for the files of the epoch before this one; guarded like the schedule
+  size_t renewals_ = 0;           // of journal files, which lanes have yet to make; likewise
+  std::atomic<bool> has_destroyed_{false};
 };
 
 }  // namespace chronik_log_wal

@@ -93,6 +93,19 @@ TEST_F(EraserTest, ThePayloadsOfADestroyedGroupAndOfAResetLogLeave) {
   ExpectErasedInTime(payload);
 }
 
+TEST_F(EraserTest, AStoreThatHasGivenUpItsLogsErasesThemWhenItStops) {
+  ASSERT_TRUE(rig_->Open(2, 1).ok());
+  Append(2, 1, 200, 5);
+  rig_->Close(2);
+  ASSERT_EQ(rig_->Destroy(2), CHR_OK);
+  const std::string payload = model_[2].entries[0].payload;
+  ASSERT_TRUE(IsOnDisk(payload));
+  rig_.reset();
+  EXPECT_FALSE(IsOnDisk(payload));
+  Reopen();
+  ExpectImage(1);
+}
+
 TEST_F(EraserTest, AReplacedSuffixLeavesTheJournal) {
   Append(1, 3);
   ExpectErasedInTime(ReplaceLast());

@@ -401,7 +401,9 @@ void Lane::ApplyRound(std::vector<Operation>& round, chr_status outcome) {
     }
     if (dropped) store_.RemoveSoon(group.id);
     if (deletes) store_.eraser().NoteDeletion(group, full_ || store_.shortage_.load());
-    if (operation.record.type == RecordType::kDestroy) store_.Destroyed(operation.group);
+    if (operation.record.type != RecordType::kDestroy) continue;
+    store_.eraser().NoteDestruction();
+    store_.Destroyed(operation.group);
   }
   store_.AddTailBytes(tail_bytes);
 }

@@ -172,7 +172,10 @@ void Store::EmptyJournals() {
 }
 
 void Store::Stop() {
-  if (flusher_.joinable()) EmptyJournals();
+  if (flusher_.joinable()) {
+    eraser_.FinishIfVacated();
+    EmptyJournals();
+  }
   {
     const std::scoped_lock lock(flush_mutex_);
     stopping_ = true;
