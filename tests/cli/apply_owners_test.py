@@ -177,6 +177,21 @@ class OneNode(OwnersTest):
         self.apply("two/cluster.toml", grant("shop.t"), "--execute", "--adopt")
         self.assertNotIn("hr.t", self.command("acl list"))
 
+    def test_a_right_that_goes_with_its_prefix_is_not_kept_silently(self):
+        self.saved("teams/hr.toml", 'prefixes = ["hr."]\n[[users]]\nname = "hr.app"\npassword_file = "../password"\n'
+                   + grant("hr.t"))
+        teams = self.saved("teams/shop.toml", 'prefixes = ["shop."]\n' + grant("shop.t")).parent
+        self.ok(*self.there, "apply", teams, "--execute")
+        (teams / "hr.toml").unlink()
+        for flags, code in ((["--execute"], 1), (["--execute", "--prune"], 1), (["--check"], 13)):
+            answer = ctl(*self.there, "apply", teams, *flags)
+            self.assertEqual(answer.code, code, flags)
+            for name in ("hr.app", "hr.t"):
+                self.assertRegex(answer.out + answer.err, f"{name}.*--prune --adopt deletes it")
+        self.ok(*self.there, "apply", teams, "--execute", "--prune", "--adopt")
+        self.assertNotIn("hr.", self.command("user list") + self.command("acl list"))
+        self.ok(*self.there, "apply", teams, "--check")
+
     def test_a_password_follows_the_file_that_owns_its_user(self):
         def changes(name, *flags):
             return [step["detail"] for step in self.apply(name, user, "--execute", *flags)["steps"]]

@@ -56,7 +56,8 @@ Ownership::Owner Ownership::Of(const std::string& key) {
 bool Ownership::OwnsAny(std::string_view kind) {
   const Listing& listing = ListingOf(kind);
   return listing.owners && std::ranges::any_of(*listing.owners, [this](const auto& each) {
-           return Judge(each.second).holder == Holder::kThisFile;
+           const Owner owner = Judge(each.second);
+           return owner.holder == Holder::kThisFile || owner.from_this_path();
          });
 }
 

@@ -23,6 +23,9 @@ class Ownership {
  public:
   enum class Holder { kNone, kThisFile, kOtherFile, kUnknown };
   struct Owner {
+    // A file at this path has recorded the object, under other prefixes or another owner.
+    bool from_this_path() const { return holder == Holder::kNone && !reason.empty(); }
+
     Holder holder = Holder::kNone;
     std::string reason = {};  // why the object is not this file's; for kThisFile, why it may not be
   };
@@ -31,6 +34,8 @@ class Ownership {
 
   const std::string& name() const { return identity_.owner.empty() ? identity_.implied : identity_.owner; }
   Owner Of(const std::string& key);
+  bool is_named() const { return !identity_.owner.empty(); }
+  // Counts the objects from this path, too.
   bool OwnsAny(std::string_view kind);
   // Whether the cluster has been found to store no owners.
   bool unsupported() const { return unsupported_; }

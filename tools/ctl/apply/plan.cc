@@ -63,16 +63,24 @@ bool Plan::Revokes(const ManagedObject& object) {
   return false;
 }
 
+// The file may have granted this right before it changed its prefixes. But a job may also apply the files of several
+// teams from one path, so the operator has to decide about a right that --prune alone would not look at.
+bool Plan::RevokesFormer(const ManagedObject& object, const std::string& doubt) {
+  const bool covered = scope_.Covers(object.name) && absent_section_.empty();
+  if (options_.prune && (covered || options_.adopt)) return true;
+  NoteKeptRight(object, object.label + " is not in the file, and " + doubt + "; " +
+                            (covered ? "--prune" : "--prune --adopt") +
+                            " deletes it. If it is another file's, give each file its own `owner`");
+  return false;
+}
+
 bool Plan::Prunes(const ManagedObject& object) {
   if (Declares(object.label) || scope_.Excludes(object.name)) return false;
   if (metadata::IsOwnerOfAccess(object.key)) {
     const Ownership::Owner owner = ownership_.Of(object.key);
     if (owner.holder == Holder::kThisFile) return Revokes(object);
-    // The file may have granted this right before it changed its prefixes.
-    if (owner.holder == Holder::kNone && !owner.reason.empty() && scope_.Covers(object.name) && !options_.prune) {
-      kept_rights_.push_back(object.label + " is not in the file, and " + owner.reason + "; --prune deletes it");
-      NoteDrift(kept_rights_.back());
-    }
+    if (owner.from_this_path() && (!ownership_.is_named() || scope_.Covers(object.name)))
+      return RevokesFormer(object, owner.reason);
   }
   if (!Concerns(object)) return false;
   const auto [holder, reason] = ownership_.Of(object.key);
@@ -117,9 +125,10 @@ std::string Plan::DoubtAbout(const ManagedObject& object) {
 // Without owners, a prune is the only way in which a file takes a user or a right back.
 bool Plan::SparesForClients(const ManagedObject& object, const std::string& principal) {
   if (Owns(object) || ownership_.unsupported()) return false;
+  if (options_.adopt && ownership_.Of(object.key).from_this_path()) return false;
   if (!principal_uses_.contains(principal)) principal_uses_[principal] = UseOfPrincipal(globals_, principal);
   const std::string& use = principal_uses_.at(principal);
-  if (!use.empty()) NoteDrift(object.label + " is spared, because no file owns it and " + use);
+  if (!use.empty()) NoteKeptRight(object, object.label + " is spared, because no file owns it and " + use);
   return !use.empty();
 }
 
@@ -133,7 +142,7 @@ void Plan::NoteDrift(const std::string& text) {
 
 void Plan::NoteKeptRight(const ManagedObject& object, const std::string& text) {
   NoteDrift(text);
-  if (Owns(object)) kept_rights_.push_back(text);
+  if (Owns(object) || ownership_.Of(object.key).from_this_path()) kept_rights_.push_back(text);
 }
 
 void Plan::Declare(const std::string& object, const Entry& entry) {

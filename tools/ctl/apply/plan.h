@@ -80,7 +80,7 @@ class Plan {
   void Note(const std::string& text) { notes_.insert(text); }
   // Reports a difference from the file that stays, and that --check counts.
   void NoteDrift(const std::string& text);
-  // Likewise for a user or an ACL that Prunes has chosen. If the file owns it, --execute ends with a failure.
+  // Likewise for a user or an ACL that Prunes has chosen. If it may be the file's, --execute ends with a failure.
   void NoteKeptRight(const ManagedObject& object, const std::string& text);
   // Takes the response to a step that may end a right. The run ends only once all nodes follow it.
   void NoteRevocation(const Json::Value& response) { revocations_.Note(response); }
@@ -100,6 +100,7 @@ class Plan {
   void RunSteps(Json::Value& done);
   void RecordOwners();
   bool Revokes(const ManagedObject& object);
+  bool RevokesFormer(const ManagedObject& object, const std::string& doubt);
 
   const Globals& globals_;
   const ApplyOptions options_;
