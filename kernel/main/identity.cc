@@ -147,7 +147,7 @@ Result<Identity> ReadOrMakeIdentity(const fs::path& data_dir, NodeId node, uint6
   if (error)
     return Error{StartErrorOf(error.value()),
                  "broker.data_dir: " + data_dir.string() + " cannot be made: " + error.message()};
-  if (fs::exists(data_dir / "identity.json", error)) {
+  if (fs::exists(data_dir / "identity.json", error) || error) {  // reading it names the cause of the error
     auto identity = ReadIdentity(data_dir);
     if (identity.ok() && identity->retired) {
       return Error{ErrorCode::kConfig, "this node was decommissioned; move the data directory " +
