@@ -6,6 +6,7 @@
 #include "kernel/config/findings.h"
 #include "kernel/config/listeners.h"
 #include "kernel/config/security_options.h"
+#include "kernel/config/text.h"
 #include "kernel/config/ways_in.h"
 
 namespace chronik::config {
@@ -65,6 +66,8 @@ std::vector<std::string> SecurityProblems(const Config& config) {
       found.Add("security.super_users",
                 "'" + user + "' lacks its type: write User:" + user +
                     (user.contains('=') ? ", or put a subject with commas in double quotes" : ""));
+    } else if (!user.starts_with("User:") && ToLower(user).starts_with("user:")) {
+      found.Add("security.super_users", "'" + user + "' matches no client: its type is written User:");
     } else if (user.contains(";User:") || user == "User:*") {
       found.Add("security.super_users", "'" + user + "' is not one principal; list each by itself");
     }

@@ -71,6 +71,7 @@ TEST(SecurityOptions, MistakesAreRefusedWithTheirCause) {
            {"[broker.listeners]\nname = \"a\"", "[[broker.listeners]]"},
            {"[security]\nsuper_users = [\"admin\"]", "write User:admin"},
            {"[security]\nsuper_users = [\"User:a;User:b\"]", "list each by itself"},
+           {"[security]\nsuper_users = [\"user:a\"]", "its type is written User:"},
            {"[security]\nsasl_mechanisms = [\"GSSAPI\"]", "'GSSAPI' is not"},
            {"[security]\nsasl_mechanisms = [\"OAUTHBEARER\"]", "needs security.oauth.jwks_url"},
            {"[security.oauth]\njwks_url = \"https://idp/keys\"", "security.oauth.audience"},

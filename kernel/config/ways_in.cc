@@ -83,10 +83,11 @@ void CheckHttpListener(Findings& found, const std::string& protection) {
   if (!IsExposed(listen) || password == nullptr || !found.Text(kHttpPasswordKey).empty() ||
       password->origin.layer == Origin::Layer::kFile)
     return;
-  found.Add(kHttpPasswordKey, "anybody who reaches " + listen + " could see the names of topics and groups, although " +
-                                  protection + ". Move broker.http_listen to loopback, or write " +
-                                  found.Line(kHttpPasswordKey, R"("FILE")") +
-                                  R"(. To leave it open, write password_file = "" in the file)");
+  found.Add(
+      kHttpPasswordKey,
+      "anybody who reaches " + listen + " could see the names of topics and groups, although " + protection +
+          ". Move broker.http_listen to loopback, or write " + found.Line(kHttpPasswordKey, R"("FILE")") +
+          R"(, with tls_cert_file and tls_key_file beside it. To leave it open, write password_file = "" in the file)");
 }
 
 }  // namespace

@@ -145,7 +145,7 @@ Metadata ReadMetadata(const Globals& globals, const Client& client) {
   }
   if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
     throw Failure(kNotReachable, "no broker answers at " + BootstrapServers(globals) + ": " + rd_kafka_err2str(error) +
-                                     "; is it running, and is --bootstrap or --config right?");
+                                     "; " + kNoBrokerHint);
   }
   return Metadata(metadata);
 }

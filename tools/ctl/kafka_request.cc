@@ -59,9 +59,8 @@ void AskBroker(const Globals& globals, const std::function<void(client::KafkaCon
       why = failure.what();
     }
   }
-  const std::string hint = destination.node == 0
-                               ? "is it running, and is --bootstrap or --config right?"
-                               : "node " + std::to_string(destination.node) + " advertises this address";
+  const std::string hint =
+      destination.node == 0 ? kNoBrokerHint : "node " + std::to_string(destination.node) + " advertises this address";
   throw Failure(kNotReachable, "no broker answers at " + servers + ": " + why + "; " + hint);
 }
 

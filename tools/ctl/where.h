@@ -10,6 +10,10 @@
 
 namespace chronik::ctl {
 
+inline constexpr const char* kNoBrokerHint =
+    "is it running, and is --bootstrap or --config right? A secured node also turns clients away while it lacks a "
+    "majority; see `chronikctl cluster health` on its machine";
+
 // Whether --config, --data-dir or --admin is given.
 bool NamesABroker(const Globals& globals);
 // The command line of a chronikd with this configuration.
