@@ -15,7 +15,7 @@ Probe = collections.namedtuple("Probe", "name activity run")
 Topic = collections.namedtuple("Topic", "name id partitions")
 
 GROUP = "readers"
-QUERIES = {"/v1/queues/held": f"?group={GROUP}"}
+QUERIES = {"/v1/queues/held": f"?group={GROUP}", "/v1/users/compare": "?name=a&digest=a"}
 # These move records or change what they name, so they get one small topic. Any other API, also a new one, names all.
 NAME_ONE_TOPIC = {"Produce", "Fetch", "ShareFetch", "ShareAcknowledge", "OffsetCommit", "TxnOffsetCommit", "OffsetDelete",
                   "AlterShareGroupOffsets", "DeleteShareGroupOffsets", "AddPartitionsToTxn", "WriteTxnMarkers",

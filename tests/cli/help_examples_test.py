@@ -29,6 +29,8 @@ directory = "{shared}/archive"
 [archive]
 max_delay = "1s"
 keep_deleted = "7d"
+[security]
+authorization = false
 """
 SET_UP = """chronikctl topic create orders --partitions 3
 seq 30 | chronikctl produce orders

@@ -38,7 +38,7 @@ class OneNode(unittest.TestCase):
             self.assertRegex(node.log, r"(?m)^W.*cannot listen on 192.0.2.1:9092.*Set broker.listen")
 
     def test_a_risky_config_starts_with_a_warning(self):
-        with Chronikd(config="[cluster.peers]\nnodes = [{ id = 1, addr = '127.0.0.1:1' }]\n") as node:
+        with Chronikd(config="[cluster]\nenabled = false\npeers.nodes = [{ id = 1, addr = '127.0.0.1:1' }]\n") as node:
             self.assertRegex(node.log, r"(?m)^W.*cluster.enabled is false")
             checked = subprocess.run([CHRONIKD, "--check-config", *node.args], capture_output=True, text=True, env=node.env,
                                      check=True)
