@@ -35,7 +35,7 @@
 /* Slots and fields of a later minor version n stand in `#if CHR_TARGET_MINOR >= n`. Only the checks of the ABI itself
  * look back (interfaces/frozen); everybody else compiles with the newest. */
 #ifndef CHR_TARGET_MINOR
-#define CHR_TARGET_MINOR 4
+#define CHR_TARGET_MINOR 5
 #endif
 
 /* Is `field` present and non-null in the table `p` that the other side gave us? */

@@ -312,6 +312,12 @@ typedef struct chr_log_store {
   /* The group has again whatever it may have lost. Need not be durable. NULL exactly if `dropped` is. [io] */
   void (*forget_dropped)(void* self, chr_log_group* group) CHR_NX;
 #endif
+#if CHR_TARGET_MINOR >= 5
+  /* 1 if the group is sure to have all appends with CHR_LOG_DEFER_SYNC that have completed, as after the crash of a
+   * process; else 0. A 0 holds, also after a restart, until forget_dropped. After a 0 a replica that deferred its syncs
+   * does not vote before it has asked the others. May be NULL, which reads as 0; else `dropped` is not. [control] */
+  int32_t (*kept_deferred)(void* self, chr_log_group* group) CHR_NX;
+#endif
 } chr_log_store;
 #define CHR_LOG_STORE_1_0_SIZE (offsetof(chr_log_store, rewrite) + sizeof(void (*)(void)))
 

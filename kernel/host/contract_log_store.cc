@@ -153,6 +153,12 @@ struct ContractLogStore::Slots {
     const ContractMonitor::Call scope(me->monitor_, "forget_dropped", Kind::kIo);
     me->real_.forget_dropped(me->self_, group);
   }
+  static int32_t KeptDeferred(void* self, chr_log_group* group) noexcept {
+    ContractLogStore* const me = Me(self);
+    if (!CHR_HAS(chr_log_store, &me->real_, kept_deferred)) return 0;
+    const ContractMonitor::Call scope(me->monitor_, "kept_deferred", Kind::kControl);
+    return me->real_.kept_deferred(me->self_, group);
+  }
   static chr_status Submit(void* self, uint32_t lane, const chr_log_op* ops, size_t count, size_t* accepted) noexcept {
     return Me(self)->Submit(lane, ops, count, accepted);
   }
@@ -182,7 +188,8 @@ const chr_log_store& ContractLogStore::Table() {
                                         .set_policy = &Slots::SetPolicy,
                                         .disk_bytes = &Slots::DiskBytes,
                                         .dropped = &Slots::Dropped,
-                                        .forget_dropped = &Slots::ForgetDropped};
+                                        .forget_dropped = &Slots::ForgetDropped,
+                                        .kept_deferred = &Slots::KeptDeferred};
   return kTable;
 }
 

@@ -49,7 +49,7 @@ TEST_F(MinorVersions, ATableOf1_0IsTakenAsItIs) {
 TEST_F(MinorVersions, ATableOfTheNextMinorIsSeenAsFarAsItIsKnown) {
   const LoadedPluginPtr plugin = Load(FixtureDirectory(), "fixture_next_minor");
   ASSERT_NE(plugin, nullptr);
-  EXPECT_EQ(plugin->interfaces[0].size, CHR_LOG_STORE_1_0_SIZE + 7 * sizeof(void (*)(void)));
+  EXPECT_EQ(plugin->interfaces[0].size, CHR_LOG_STORE_1_0_SIZE + 8 * sizeof(void (*)(void)));
   const chr_log_store& table = *plugin->log_store_table;
   EXPECT_EQ(table.struct_size, sizeof(chr_log_store));
   EXPECT_EQ(plugin->descriptor.struct_size, sizeof(chr_plugin));

@@ -186,6 +186,7 @@ Result<OpenedGroup> LogStore::OpenGroup(GroupId id, ShardId lane_id, bool create
   if (raft::EntryId last; CHR_HAS(chr_log_store, &table_, dropped) &&
                           table_.dropped(self_, out.handle, &last.term.value, &last.index.value) == CHR_OK)
     out.dropped = last;
+  out.kept_deferred = CHR_HAS(chr_log_store, &table_, kept_deferred) && table_.kept_deferred(self_, out.handle) == 1;
 
   status = ReadTerms(out.handle, &out.terms);
   if (status >= 0) {

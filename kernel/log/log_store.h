@@ -49,6 +49,7 @@ struct OpenedGroup {
   std::optional<Error> checkpoint_damage;     // there is one, and it cannot be read
   LogIndex first_damaged = {};                // entries from here on may fail when they are read; 0: none is known to
   std::optional<raft::EntryId> dropped = {};  // see raft::Doubt
+  bool kept_deferred = false;                 // no crash has lost an append whose sync was deferred (LS-47)
 };
 
 // What to make durable as one unit. Completed with the store's verdict.

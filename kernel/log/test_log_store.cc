@@ -126,7 +126,8 @@ const chr_log_store& TestLogStore::table() {
       .set_policy = nullptr,
       .disk_bytes = nullptr,
       .dropped = nullptr,
-      .forget_dropped = nullptr};
+      .forget_dropped = nullptr,
+      .kept_deferred = nullptr};
   return kTable;
 }
 

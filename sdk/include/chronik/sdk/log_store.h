@@ -97,6 +97,14 @@ concept DroppingLogStore = requires(S& store, typename S::Group& group, uint64_t
 };
 #endif
 
+#if CHR_TARGET_MINOR >= 5
+// A store that knows when a crash has lost no deferred append (LS-47).
+template <class S>
+concept KeepingLogStore = DroppingLogStore<S> && requires(S& store, typename S::Group& group) {
+  { store.KeptDeferred(group) } noexcept -> std::same_as<bool>;
+};
+#endif
+
 template <class S>
 class LogStoreInterface {
  public:
@@ -249,6 +257,18 @@ class LogStoreInterface {
   }
 #endif
 
+#if CHR_TARGET_MINOR >= 5
+  static int32_t KeptDeferred(void* self, chr_log_group* group) noexcept {
+    return Store(self).KeptDeferred(Group(group)) ? 1 : 0;
+  }
+  static constexpr auto KeptDeferredSlot() {
+    if constexpr (KeepingLogStore<S>)
+      return &KeptDeferred;
+    else
+      return nullptr;
+  }
+#endif
+
   static constexpr chr_log_store kTable{.struct_size = sizeof(chr_log_store),
                                         .reserved = 0,
                                         .caps = &Caps,
@@ -274,7 +294,10 @@ class LogStoreInterface {
 #endif
 #if CHR_TARGET_MINOR >= 4
                                         .dropped = DroppedSlot(),
-                                        .forget_dropped = ForgetDroppedSlot()
+                                        .forget_dropped = ForgetDroppedSlot(),
+#endif
+#if CHR_TARGET_MINOR >= 5
+                                        .kept_deferred = KeptDeferredSlot()
 #endif
   };
 

@@ -4,7 +4,7 @@
 
 #include <chronik/abi.h>
 
-#define CHRONIK_SDK_VERSION "1.4.0"
+#define CHRONIK_SDK_VERSION "1.5.0"
 
 // Everything lives in chronik::sdk::v1, seen as chronik::sdk, with hidden visibility: the dynamic linker never merges
 // an inline function of one plugin with that of another.
