@@ -165,9 +165,8 @@ inline constexpr auto kConditions = std::to_array<Condition>({
      "After a crash, replicas wait for a node that may have records that they lack.",
      "Start that node. If it is lost, [end the wait](durability.md#if-a-node-does-not-return)."},
     {"possible_loss", Level::kWarning, "", "ChronikHealthWarning",
-     "Most replicas of a partition have crashed with unsynced records (`durability=replicated`) or a torn write. If "
-     "they "
-     "lost power, its newest records may be lost.",
+     "Most replicas of a partition have lost power with unsynced records (`durability=replicated`), or have a corrupt "
+     "last write. Its newest records may be lost.",
      "The node's log names the partitions. The warning ends after an hour, or with a restart."},
     {"loses_majority", Level::kStop, "", "", "A partition would have no leader until this node is back.",
      "Repair its other replicas, and the connections between them."},

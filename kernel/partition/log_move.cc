@@ -138,6 +138,9 @@ void LogMove::Finish(uint32_t generation, Task resume) {
     if (!opened.ok()) return End(opened.error());
     source_ = *std::move(opened);
     if (source_.checkpoint_damage) return End(*source_.checkpoint_damage);
+    // Only this store knows that a crash may have cost the log entries.
+    if (source_.dropped || (source_.bounds.hard_state.unsynced && !source_.kept_deferred))
+      return End(Error{ErrorCode::kShuttingDown, "the replica has not caught up since a crash"});
     if (Continues(source_, last_) && first_ <= source_.bounds.first_index) return CopyRest();
     End(Error{ErrorCode::kShuttingDown, "the log has begun anew during the move"});
   });

@@ -2,9 +2,9 @@
 // Deferred syncs: replicas acknowledge records once they are written, as Kafka's do, and sync them soon afterwards.
 //
 // A power cut can then take entries that a replica has acknowledged. So before it defers a sync, the replica syncs an
-// UnsyncedMark with its hard state. If it finds that mark at a start, it votes only for logs that reach a Floor, and
-// keeps the mark until its own log does. Terms, votes and all other kinds of entries are always synced. Therefore the
-// best log that a power cut leaves has every committed entry that any voter still has.
+// UnsyncedMark with its hard state. If it finds that mark after such a cut, it votes only for logs that reach a Floor,
+// and keeps the mark until its own log does. Terms, votes and all other kinds of entries are always synced. Therefore
+// the best log that a power cut leaves has every committed entry that any voter still has.
 //
 // The mark names a witness where it can, so that the replica need not wait for a voter that was down before the crash.
 #include <algorithm>

@@ -39,7 +39,7 @@
 // liveness depends on this: a quiet replica votes and commits by the same rules.
 //
 // Deferred syncs. After DeferSyncs, storage may complete an append of records before it has synced it
-// (Persist::may_defer_sync). A driver that finds HardState::unsynced at a start must set Options::awaits_floor.
+// (Persist::may_defer_sync). A driver that finds HardState::unsynced after a power cut must set Options::awaits_floor.
 //
 // Reader's order: types.h, message.h, this file, core.h (the state), raft.cc (what an input does), election.cc (roles
 // and elections), replication.cc (leader's side), follower.cc, progress.h (what the leader knows of one follower),

@@ -30,9 +30,14 @@ bool Replica::HasTransaction(const std::vector<log::Entry>& entries) {
 
 void Replica::NoteDoubt() {
   raft::Doubt doubt{.term = opened_.bounds.hard_state.term};
-  if (!CHRONIK_MUTANT(unsynced_mark_is_ignored)) doubt.unsynced = opened_.bounds.hard_state.unsynced;
+  const bool kept_deferred = opened_.kept_deferred && !CHRONIK_MUTANT(crash_counts_as_a_power_cut);
+  if (!kept_deferred && !CHRONIK_MUTANT(unsynced_mark_is_ignored)) doubt.unsynced = opened_.bounds.hard_state.unsynced;
   if (options_.request_floor && !CHRONIK_MUTANT(dropped_commit_is_ignored)) doubt.dropped = opened_.dropped;
-  if (doubt.unsynced || doubt.dropped) in_doubt_ = std::make_unique<InDoubt>(InDoubt{doubt, {}});
+  if (doubt.unsynced || doubt.dropped) {
+    in_doubt_ = std::make_unique<InDoubt>(InDoubt{doubt, {}});
+  } else if (!opened_.kept_deferred && !opened_.dropped) {
+    store_.ForgetDropped(handle_);  // without a mark, there was no deferred append to lose
+  }
 }
 
 // The only member of a group has nobody to wait for. It asks all the same, so that its owner reports the possible loss.
@@ -48,7 +53,7 @@ void Replica::RequestFirstFloor() {
 void Replica::RequestLowerFloor() {
   if (!in_doubt_ || !floor_) return;
   if (!raft_->is_below_floor()) {
-    if (in_doubt_->doubt.dropped) store_.ForgetDropped(handle_);
+    store_.ForgetDropped(handle_);
     return in_doubt_.reset();
   }
   const Instant now = executor_.Now();

@@ -6,7 +6,7 @@ chronik_library(log_wal_core
     read_plan.cc
     eraser.cc lane_table.cc segment_copier.cc segment_loader.cc staging_pool.cc store.cc submit.cc trash.cc
     ballast.cc early_references.cc flipped_bit.cc found_journal.cc frame_salvage.cc gatherer.cc salvaged_file.cc
-    dropped_commits.cc journal_writer.cc receipts.cc sync_threads.cc
+    dropped_commits.cc journal_writer.cc receipts.cc sync_threads.cc cache_id.cc torn_write.cc
   PUBLIC chronik_interfaces isal zstd Threads::Threads)
 set_target_properties(log_wal_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 chronik_plugin(log_wal SOURCES plugin.cc LIBS log_wal_core)

@@ -69,8 +69,9 @@ void BulkWriter::Write(bool allows_early) {
   }
   auto written = runs_ | std::views::filter([](const Run& run) { return run.appender.has_value(); });
   // A start checks the payloads where the frame names them, so the same frame must not drop or replace them.
-  const bool early =
-      allows_early && std::ranges::all_of(written, [](const Run& run) { return !run.ended && NeedsOnlyLogSync(run); });
+  const bool early = allows_early && std::ranges::all_of(written, [](const Run& run) {
+                       return !run.ended && NeedsOnlyLogSync(run) && (DefersSync(run) || !OverwritesLeftovers(run));
+                     });
   for (Run& run : written) {
     if (early && DefersSync(run) && !run.appender->SyncsRows()) {
       if (!CHRONIK_MUTANT(deferred_payload_never_synced))
@@ -157,6 +158,12 @@ bool BulkWriter::NeedsOnlyLogSync(const Run& run) {
   const std::scoped_lock lock(run.group->mutex);
   return std::ranges::none_of(run.group->segments,
                               [&](const SegmentPtr& other) { return other->unsynced && other != run.segment; });
+}
+
+// A power cut would leave the leftovers in the place of the payloads, and a start would take them for damage.
+bool BulkWriter::OverwritesLeftovers(const Run& run) {
+  const std::scoped_lock lock(run.group->mutex);
+  return run.group->leftovers.contains(run.segment->path);
 }
 
 // A reference states that the whole log up to it is in segments, durably.

@@ -55,6 +55,7 @@ class BulkWriter {
   bool BypassesCache(const Run& run) const;
   int WriteRun(Run& run);
   static bool NeedsOnlyLogSync(const Run& run);
+  static bool OverwritesLeftovers(const Run& run);
   void StartSyncs(Run& run);
   static void MarkEarly(Run& run);
   void GiveUp(Run& run, int error);

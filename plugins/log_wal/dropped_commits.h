@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Remembers the groups of which a start has dropped a commit that may have completed (LS-46), until the host has made
-// up for it. FORMAT.md has the bytes. Thread-safe.
+// Remembers the groups of which a start has dropped a commit that may have completed, until the host has made up
+// for it. A store has one list for synced commits (LS-46), and one for deferred ones (LS-47). FORMAT.md has the bytes.
+// Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +29,8 @@ class DroppedCommits {
   // The last entry that a group with the hard state `kept` loses with `record`. Empty if no replica relies on it.
   static std::optional<LastEntry> LossOf(const Record& record, const chr_hard_state& kept);
 
-  DroppedCommits(FileSystem& fs, std::string directory) : fs_(fs), directory_(std::move(directory)) {}
+  DroppedCommits(FileSystem& fs, std::string directory, const char* name)
+      : fs_(fs), directory_(std::move(directory)), name_(name) {}
 
   // Reads what earlier starts have noted of `groups`. A file that cannot be read counts as naming all of them.
   void Load(const std::vector<uint64_t>& groups);
@@ -38,7 +40,7 @@ class DroppedCommits {
   bool Forget(uint64_t group);
   // Does nothing without a change. An errno.
   int Save();
-  std::string path() const { return directory_ + "/dropped"; }
+  std::string path() const { return directory_ + "/" + name_; }
 
  private:
   using Rows = std::map<uint64_t, LastEntry>;  // by group
@@ -48,6 +50,7 @@ class DroppedCommits {
 
   FileSystem& fs_;
   const std::string directory_;
+  const char* const name_;
   Mutex save_mutex_;  // before mutex_
   mutable Mutex mutex_;
   Rows rows_;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Goal: a start that drops a commit which may have completed says so, until the host has made up for it (LS-46).
-// Method: a store on a test disk is killed, loses its receipts as in a power cut, and has its last commit damaged.
+// Goal: a start that drops a commit which may have completed says so, until the host has made up for it (LS-46,
+// LS-47). It never says so of a commit that a power cut has torn, or after the kill of a process. Method: a store on a
+// test disk is killed, loses its receipts as in a power cut, and has its last commit damaged or torn.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -48,6 +49,26 @@ class DroppedCommitsTest : public StoreTest {
     StartWithDamage(path, disk_->Content(path).rfind(model_[1].entries.back().payload) + 20);
   }
   std::optional<LastEntry> DroppedOf(uint64_t id) { return rig_->store().dropped_commits().Find(id); }
+  bool KeptDeferred(uint64_t id) { return !rig_->store().lost_deferred().Find(id); }
+
+  // The power goes while the sync of a file with `path_part` holds up an append of group 1.
+  void CutPowerInSyncOf(const std::string& path_part, size_t bytes, const Options& options) {
+    disk_->HoldNextSync(path_part);
+    const auto append = rig_->Append(1, Continue(model_[1], 3, bytes));
+    disk_->AwaitHeld();
+    disk_->Crash();
+    disk_->Release();
+    ASSERT_NE(rig_->Wait(append), CHR_OK);
+    PowerCut(options);
+    for (const uint64_t id : {1, 2}) ASSERT_TRUE(rig_->Open(id).ok());
+    ASSERT_EQ(rig_->ReadImage(1, &model_[1]), CHR_OK);
+  }
+  bool IsRecycled(const std::string& path) {
+    const std::string content = disk_->Content(path);
+    FileHeader header;
+    DecodeFileHeader(reinterpret_cast<const uint8_t*>(content.data()), &header, &header.version);
+    return header.is_recycled;
+  }
 };
 
 TEST_F(DroppedCommitsTest, DamagedEntriesNameTheirGroupAndTheLastOfThem) {
@@ -95,6 +116,7 @@ TEST_F(DroppedCommitsTest, TheTrailerTellsOfACommitWhoseBeginningIsGone) {
   const uint64_t frame = LastFrame(path);
   for (const size_t bytes : {16, 64, 512, 4000}) {
     for (const char filler : {'\0', 'x'}) {
+      if (filler == '\0' && bytes >= kSectorBytes) continue;  // a power cut explains that
       rig_.reset();
       disk_ = sound->Copy();
       disk_->Put(path, disk_->Content(path).replace(frame, bytes, bytes, filler));
@@ -121,12 +143,109 @@ TEST_F(DroppedCommitsTest, ACommitThatEndsNearTheEndOfABlockHasATrailerToo) {
     const auto sound = disk_->Copy();
     const std::string path = Journal().back();
     const uint64_t frame = LastFrame(path);
-    disk_->Put(path, disk_->Content(path).replace(frame, 512, 512, '\0'));
+    disk_->Put(path, disk_->Content(path).replace(frame, 512, 512, 'x'));
     Boot(in_the_journal);
     EXPECT_EQ(DroppedOf(1), DroppedCommits::kUnknown);
     rig_.reset();
     disk_ = sound->Copy();
   }
+}
+
+TEST_F(DroppedCommitsTest, AnyBlankSectorOfTheLastCommitIsATornWrite) {
+  Options in_the_journal = Roomy();
+  in_the_journal.bulk_bytes = 1 << 20;
+  Restart(in_the_journal);
+  ASSERT_TRUE(rig_->Open(1).ok());
+  const LogImage before = model_[1];
+  Append(1, 10, 700);
+  Kill();
+  RemoveReceipt();
+  const auto sound = disk_->Copy();
+  const std::string path = Journal().back();
+  const uint64_t frame = LastFrame(path);
+  model_[1] = before;
+  for (uint64_t at = frame; at < frame + 7000; at += kSectorBytes) {
+    SCOPED_TRACE(at - frame);
+    rig_.reset();
+    disk_ = sound->Copy();
+    disk_->Blank(path, at, kSectorBytes);
+    Boot(in_the_journal);
+    EXPECT_TRUE(disk_->Files("/dropped").empty());
+    ASSERT_TRUE(rig_->Open(1).ok());
+    ExpectImage(1);
+  }
+}
+
+TEST_F(DroppedCommitsTest, NoPowerCutInARecycledJournalLeavesADoubt) {
+  for (int cut = 0; cut < 30; ++cut) {
+    SCOPED_TRACE(cut);
+    PowerCut(SmallOptions());
+    ASSERT_TRUE(rig_->Open(1).ok());
+    while (!IsRecycled(Journal().back())) Append(1, 3, 3000);
+    ASSERT_NO_FATAL_FAILURE(CutPowerInSyncOf("/journal/j-", 900, SmallOptions()));
+    ASSERT_TRUE(disk_->Files("/dropped").empty());
+  }
+}
+
+TEST_F(DroppedCommitsTest, NoPowerCutInASegmentLeavesADoubt) {
+  for (int cut = 0; cut < 30; ++cut) {
+    SCOPED_TRACE(cut);
+    for (int i = 0; i < 2; ++i) Append(1, 1, 1100);
+    // What an earlier cut has left behind the segment's end is longer than those two.
+    ASSERT_NO_FATAL_FAILURE(CutPowerInSyncOf(".log", 3000, Roomy()));
+    ASSERT_TRUE(disk_->Files("/dropped").empty());
+  }
+}
+
+TEST_F(DroppedCommitsTest, AnIdleLaneSyncsItsReceipt) {
+  Options options = Roomy();
+  options.receipt_sync_ns = 1'000'000;
+  Restart(options);
+  ASSERT_TRUE(rig_->Open(1).ok());
+  disk_->HoldNextSync("/receipts");
+  Append(1, 1);
+  disk_->AwaitHeld();
+  Append(1, 1);  // no commit waits for it
+  disk_->ReleaseAndHoldNextSync("/receipts");
+  disk_->AwaitHeld();
+  disk_->Release();
+}
+
+TEST_F(DroppedCommitsTest, AKillLosesNoDeferredAppend) {
+  rig_->SetHints(CHR_LOG_DEFER_SYNC);
+  Append(1, 1);
+  Kill();
+  Boot(Roomy());
+  EXPECT_TRUE(KeptDeferred(1));
+  ASSERT_TRUE(rig_->Open(1).ok());
+  ExpectImage(1);
+}
+
+TEST_F(DroppedCommitsTest, APowerCutMayLoseDeferredAppendsUntilTheHostForgetsIt) {
+  PowerCut(Roomy());
+  EXPECT_FALSE(KeptDeferred(1));
+  rig_->store().ForgetDropped(2);
+  Restart(Roomy());
+  Kill();
+  Boot(Roomy());
+  EXPECT_FALSE(KeptDeferred(1));
+  EXPECT_TRUE(KeptDeferred(2));
+}
+
+TEST_F(DroppedCommitsTest, SoMayDamageAfterAKill) {
+  rig_->SetHints(CHR_LOG_DEFER_SYNC);
+  Append(1, 1);
+  Kill();
+  StartWithDamage(Journal().back(), LastFrame(Journal().back()) + kFrameHeaderBytes);
+  EXPECT_FALSE(KeptDeferred(1));
+}
+
+TEST_F(DroppedCommitsTest, SoMayASyncThatFails) {
+  disk_->FailSync("/journal/j-");
+  EXPECT_EQ(rig_->Wait(rig_->Append(1, Continue(model_[1], 1, 100))), CHR_E_FATAL);
+  disk_->FailSync("");
+  Restart(Roomy());
+  EXPECT_FALSE(KeptDeferred(1));
 }
 
 TEST_F(DroppedCommitsTest, ADeferredCommitDoesNotCount) {

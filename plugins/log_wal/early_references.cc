@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <optional>
+#include <span>
 #include <utility>
 
 #include "plugins/log_wal/flipped_bit.h"
@@ -13,19 +14,19 @@
 
 namespace chronik_log_wal {
 
-Failure EarlyReferences::Check(const std::vector<Record>& records, bool* is_torn) {
-  *is_torn = false;
+Failure EarlyReferences::Check(const std::vector<Record>& records, WriteState* state) {
+  *state = WriteState::kSound;
   if (CHRONIK_MUTANT(early_reference_is_believed)) return {};
   std::vector<Range> readable;
   std::set<uint64_t> damaged;
   for (const Record& record : records) {
     if (!record.location.early) continue;
-    Finding finding = Finding::kSound;
+    Finding finding;
     if (const int error = Inspect(record, &readable, &finding)) return Io("reading " + PathOf(record), error);
-    if (finding == Finding::kDamaged) damaged.insert(record.group);
-    *is_torn = finding == Finding::kTorn;
-    if (*is_torn) return {};
+    if (finding.needs_repair) damaged.insert(record.group);
+    *state = std::max(*state, finding.state);
   }
+  if (*state != WriteState::kSound) return {};
   kept_.insert(kept_.end(), readable.begin(), readable.end());
   damaged_groups_.merge(damaged);
   return {};
@@ -44,17 +45,21 @@ int EarlyReferences::Inspect(const Record& record, std::vector<Range>* readable,
   if (size < position) return 0;
   for (const Entry& entry : record.entries) {
     if (entry.meta.size > size - position) {
-      *finding = Finding::kTorn;
+      finding->state = std::max(finding->state, WriteState::kTorn);
       return 0;
     }
     Buffer payload = Buffer::Allocate(entry.meta.size);
     if (const int error = file.ReadAt(position, payload.writable(), payload.size())) return error;
     if (file.HasBadBlock(position, payload.size())) {
-      *finding = std::max(*finding, Finding::kDamaged);
+      finding->needs_repair = true;
     } else if (const uint32_t crc = Crc32c(payload.data(), payload.size()); crc != entry.meta.crc) {
       const std::optional<Bit> bit = FindFlippedBit(payload.size(), crc, entry.meta.crc);
-      const bool may_be_torn = !bit || TearExplains({payload.data(), payload.size()}, position, bit->byte);
-      *finding = std::max(*finding, may_be_torn ? Finding::kTorn : Finding::kDamaged);
+      const std::span bytes(payload.data(), payload.size());
+      if (bit && !TearExplains(bytes, position, bit->byte)) {
+        finding->needs_repair = true;
+      } else {
+        finding->state = std::max(finding->state, JudgePayload(bytes, position));
+      }
     }
     if (!file.HasBadBlock(position, payload.size())) readable->push_back({path, position, payload.size()});
     position += payload.size();

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "plugins/log_wal/store.h"
+#include "plugins/log_wal/torn_write.h"
 
 namespace chronik_log_wal {
 
@@ -16,15 +17,18 @@ class EarlyReferences {
  public:
   explicit EarlyReferences(Store& store) : store_(store) {}
 
-  // Takes the records of a frame that may not have completed. `is_torn`: it has not, and must be dropped.
-  Failure Check(const std::vector<Record>& records, bool* is_torn);
+  // Takes the records of a frame that may not have completed. It must be dropped unless `state` is sound.
+  Failure Check(const std::vector<Record>& records, WriteState* state);
   // Writes the payloads of the frames that were kept again, and syncs them: they may be in the page cache only.
   Failure MakeDurable();
   // Whether a frame was kept although a payload of this group is damaged.
   bool HasDamage(uint64_t group) const { return damaged_groups_.contains(group); }
 
  private:
-  enum class Finding : uint8_t { kSound, kDamaged, kTorn };  // from best to worst
+  struct Finding {
+    WriteState state = WriteState::kSound;
+    bool needs_repair = false;  // a payload has damage that proves its write, and so does not drop the frame
+  };
 
   // Where one payload is.
   struct Range {

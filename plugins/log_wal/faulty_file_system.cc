@@ -209,7 +209,7 @@ class FaultyMount final : public FileSystem {
     return 0;
   }
   int Lock(const std::string&) override { return 0; }
-  uint64_t BootId() override {
+  uint64_t CacheId() override {
     const std::scoped_lock lock(disk_->mutex_);
     return disk_->boot_id_;
   }
@@ -559,6 +559,14 @@ void FaultyDisk::FlipBit(const std::string& path, uint64_t position) {
   Inode& inode = *names_.at(path);
   inode.cache.at(position) ^= 4;
   if (position < inode.platter.size()) inode.platter[position] = inode.cache[position];
+}
+
+void FaultyDisk::Blank(const std::string& path, uint64_t position, uint64_t size) {
+  const std::scoped_lock lock(mutex_);
+  Inode& inode = *names_.at(path);
+  for (std::string* const bytes : {&inode.cache, &inode.platter}) {
+    if (position + size <= bytes->size()) bytes->replace(position, size, size, '\0');
+  }
 }
 
 std::string FaultyDisk::FlipRandomBit() {

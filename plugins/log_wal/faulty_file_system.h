@@ -70,6 +70,7 @@ class FaultyDisk : public std::enable_shared_from_this<FaultyDisk> {
   void Release();
   void ReleaseAndHoldNextSync(const std::string& path_part);  // before the released operation goes on
   void FlipBit(const std::string& path, uint64_t position);
+  void Blank(const std::string& path, uint64_t position, uint64_t size);  // likewise, with zeros
   std::string FlipRandomBit();  // in some file, the larger the likelier; its path, or nothing if all are empty
   void Put(const std::string& path, const std::string& content);
   std::vector<std::string> Files(const std::string& part) const;

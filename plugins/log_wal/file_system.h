@@ -84,8 +84,8 @@ class FileSystem {
   virtual int FreeBytes(const std::string& path, uint64_t* out) = 0;               // what we may still write there
   // Holds the directory against another process until this object ends. EWOULDBLOCK: taken.
   virtual int Lock(const std::string& path) = 0;
-  // Changes whenever the page cache is lost, as at a reboot. 0: unknown.
-  virtual uint64_t BootId() = 0;
+  // Of the locked directory. Changes whenever its page cache is lost, as at a reboot. 0: unknown.
+  virtual uint64_t CacheId() = 0;
 };
 
 std::unique_ptr<FileSystem> MakePosixFileSystem();

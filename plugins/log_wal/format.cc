@@ -92,7 +92,7 @@ std::string EncodeFileHeader(const FileHeader& header) {
   out.Put(header.file_id);
   out.Put(header.run);
   out.Put(header.lane);
-  out.Put(uint32_t{0});
+  out.Put(static_cast<uint32_t>(header.is_recycled));
   out.Put(header.sequence);
   out.Put(header.first_frame);
   out.Put(Crc32c(out.out().data(), out.out().size()));
@@ -110,7 +110,7 @@ HeaderState DecodeFileHeader(const uint8_t* block, FileHeader* out, uint32_t* ve
   out->file_id = in.Get<uint64_t>();
   out->run = in.Get<uint64_t>();
   out->lane = in.Get<uint32_t>();
-  (void)in.Get<uint32_t>();
+  out->is_recycled = in.Get<uint32_t>() != 0;
   out->sequence = in.Get<uint64_t>();
   out->first_frame = in.Get<uint64_t>();
   const auto covered = static_cast<size_t>(in.position() - block);

@@ -41,6 +41,7 @@ struct FileHeader {
   uint64_t sequence = 0;     // of the file within its run and lane, from 1
   uint64_t first_frame = 0;  // sequence of its first frame: files of a run and lane continue each other without a gap
   uint32_t version = kBaseFormatVersion;
+  bool is_recycled = false;  // an unfinished write leaves bytes of an earlier use in it, and not zeros
 };
 std::string JournalFileName(const FileHeader& header);
 std::string EncodeFileHeader(const FileHeader& header);  // kFileHeaderBytes long

@@ -5,6 +5,7 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <span>
 #include <utility>
 
 #include "plugins/log_wal/flipped_bit.h"
@@ -74,9 +75,10 @@ Failure FoundJournal::ReadFrames(uint64_t durable, const PayloadCheck& check, co
 // Reads the frame at `end`, if there is one that counts.
 Failure FoundJournal::ReadFrame(uint64_t durable, std::optional<Frame>* frame, std::vector<Record>* records) {
   const uint64_t left = file.size - end;
-  std::array<uint8_t, kFrameHeaderBytes> head{};
-  if (const int error = reader_->ReadAt(end, head.data(), std::min<uint64_t>(head.size(), left)))
+  std::array<uint8_t, kSectorBytes> sector{};
+  if (const int error = reader_->ReadAt(end, sector.data(), std::min<uint64_t>(sector.size(), left)))
     return Io(file.path, error);
+  const std::span head = std::span(sector).first<kFrameHeaderBytes>();
   if (reader_->HasBadBlock(end, head.size())) return Io(Place(end), EIO);  // it may hold a commit
   if (left < kFrameHeaderBytes) {
     ends_in_frame = head[0] != 0;
@@ -84,7 +86,10 @@ Failure FoundJournal::ReadFrame(uint64_t durable, std::optional<Frame>* frame, s
   }
   const bool corrected = !CHRONIK_MUTANT(damage_cut_like_a_torn_tail) && CorrectFlippedBit(head);
   const auto header = DecodeFrameHeader(head.data(), file.header.file_id);
-  if (!header || header->sequence != last_frame() + 1) return {};
+  if (!header || header->sequence != last_frame() + 1) {
+    ending_ = JudgeHeader(file.header, sector);
+    return {};
+  }
   if (corrected) warnings.push_back(Place(end) + ": corrected a flipped bit in the header of a commit");
   ends_in_frame = header->body_bytes > left - kFrameHeaderBytes;
   if (ends_in_frame) return {};
@@ -110,7 +115,7 @@ Failure FoundJournal::SalvageFrame(uint64_t durable, Buffer& body, std::optional
     if (!was_synced) salvage.reset();
   }
   if (!salvage || CHRONIK_MUTANT(damage_cut_like_a_torn_tail)) {
-    warnings.push_back(Place(end) + ": dropping the last commit, which is incomplete or damaged");
+    Drop(JudgeBody(file.header, damaged.header, body));
     return {};
   }
   if (salvage->corrected_bits > 0) warnings.push_back(Place(end) + ": corrected a flipped bit in a commit");
@@ -125,9 +130,17 @@ Failure FoundJournal::CheckPayloads(const std::vector<Record>& records, const Pa
   if (std::ranges::none_of(records, [](const Record& record) { return record.location.early; })) return {};
   bool was_synced = false;
   if (Failure f = FindOutIfSynced(&was_synced); !f.ok() || was_synced) return f;
-  if (Failure f = check(records, &ends_before_frame); !f.ok()) return f;
-  if (ends_before_frame) warnings.push_back(Place(end) + ": dropping the last commit, which is incomplete or damaged");
+  WriteState state = WriteState::kSound;
+  if (Failure f = check(records, &state); !f.ok()) return f;
+  ends_before_frame = state != WriteState::kSound;
+  if (ends_before_frame) Drop(state);
   return {};
+}
+
+void FoundJournal::Drop(WriteState state) {
+  ending_ = state;
+  warnings.push_back(Place(end) + ": dropping the last commit, which is " +
+                     (state == WriteState::kTorn ? "incomplete" : "damaged"));
 }
 
 // A frame tells up to where the journal was synced when it was written. If that covers the frame at `end`, damage to it
@@ -156,8 +169,15 @@ Failure FoundJournal::FindOutIfSynced(bool* was_synced) {
   return {};
 }
 
-// A lane waits for the sync of each frame that is not deferred. So of the dropped frames, only the newest can be one.
+bool FoundJournal::EndsLikeAfterAKill() const {
+  const uint64_t newest = std::max(newest_trailer_, newest_ ? newest_->header.sequence : 0);
+  return ending_ != WriteState::kDamaged && !ends_before_frame && newest <= last_frame() + 1;
+}
+
+// A sync covers all earlier frames, so none has completed by a sync if the first of the dropped ones is torn. A lane
+// waits for the sync of each frame that is not deferred. So of the dropped frames, only the newest can be one.
 Failure FoundJournal::ReadDropped(Dropped* dropped) {
+  if (ending_ != WriteState::kDamaged) return {};
   const bool has_frame = newest_ && newest_->header.sequence > last_frame();
   const uint64_t behind = has_frame ? newest_->end() : end;
   if (behind + kFrameHeaderBytes <= file.size) {

@@ -114,7 +114,9 @@ Failure Store::OpenGroup(uint64_t id, uint32_t host_lane, bool create, chr_log_g
 
 // A file that keeps the row only makes the replica ask again after the next start.
 void Store::ForgetDropped(uint64_t group) {
-  if (dropped_commits_.Forget(group)) PostBlocking([this] { (void)dropped_commits_.Save(); });
+  for (DroppedCommits* const list : {&dropped_commits_, &lost_deferred_}) {
+    if (list->Forget(group)) PostBlocking([list] { (void)list->Save(); });
+  }
 }
 
 chr_status Store::CommitAndWait(Lane& lane, const GroupPtr& group, Record record, bool seals) {

@@ -77,6 +77,7 @@ int JournalPool::Take(JournalFile* out, uint64_t wanted, bool to_begin) {
       out->path = std::move(free_.back().path);
       out->file = std::move(free_.back().file);
       out->used_since = free_.back().used_since;
+      out->header.is_recycled = free_.back().is_recycled;
       free_.pop_back();
       fresh = false;
     } else {
@@ -173,7 +174,7 @@ int JournalPool::GiveBack(const JournalFile& file) {
   if (const int error = fs.SyncDirectory(store_.journal_directory())) return error;
   if (name.empty()) return 0;
   const std::scoped_lock lock(mutex_);
-  free_.push_back({std::move(name), file.file, file.used_since});
+  free_.push_back({std::move(name), file.file, file.used_since, true});
   return 0;
 }
 

@@ -48,6 +48,7 @@ class JournalPool {
     std::string path;
     FilePtr file;  // stays open, so that a lane needs no new descriptor
     uint64_t used_since = 0;
+    bool is_recycled = false;
   };
 
   std::string NewName();

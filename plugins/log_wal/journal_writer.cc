@@ -138,6 +138,14 @@ void JournalWriter::WriteReceipt() {
   if (std::exchange(receipted_sequence_, durable_sequence_) == durable_sequence_) return;
   if (!CHRONIK_MUTANT(commit_without_a_receipt))
     store_.receipts().Write(lane_, file_.header.file_id, durable_sequence_);
+  has_unsynced_receipt_ = store_.options().receipt_sync_ns > 0 && !CHRONIK_MUTANT(receipt_is_never_synced);
+}
+
+void JournalWriter::SyncReceiptInBackground() {
+  Receipts& receipts = store_.receipts();
+  if (!receipts.ClaimSync()) return;
+  has_unsynced_receipt_ = false;
+  if (!store_.PostBlocking([&receipts] { receipts.Sync(); })) receipts.Sync();
 }
 
 bool JournalWriter::IsSyncDue() const {

@@ -62,6 +62,8 @@ class JournalWriter {
   FlushMark::Frame durable() const;
   // Tells a later start that what was synced so far is not torn. The payloads of those frames must be durable too.
   void WriteReceipt();
+  bool has_unsynced_receipt() const { return has_unsynced_receipt_; }
+  void SyncReceiptInBackground();
 
  private:
   using Tickets = std::vector<SyncThreads::Ticket>;
@@ -94,6 +96,7 @@ class JournalWriter {
   bool unsynced_ = false;
   uint64_t synced_at_ns_ = 0;
   uint64_t receipted_sequence_ = 0;
+  bool has_unsynced_receipt_ = false;
   std::map<std::string, FilePtr> payload_files_;  // by path; the first descriptor sees every write-back error
   BackgroundSync background_sync_;
 };

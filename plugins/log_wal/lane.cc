@@ -173,19 +173,31 @@ void Lane::Settle() {
   journal_.Settled();
 }
 
+void Lane::SyncInBackground() {
+  journal_.SyncInBackground();
+  if (!store_.fatal()) journal_.WriteReceipt();
+}
+
+// Nothing new has come, but what came before may still wait for its sync.
+std::optional<Lane::Chore> Lane::NextChore() const {
+  const Options& options = store_.options();
+  if (settles_ && should_settle()) return Chore{0, &Lane::Settle};
+  if (journal_.unsynced() && !store_.fatal()) return Chore{journal_.NsUntilNextSync(), &Lane::SyncInBackground};
+  if (journal_.has_unsynced_receipt()) return Chore{options.receipt_sync_ns, &Lane::SyncReceipt};
+  if (should_settle()) return Chore{options.settle_ns, &Lane::Settle};
+  return std::nullopt;
+}
+
 void Lane::AwaitWork(std::unique_lock<Mutex>& lock) {
   while (queue_.empty() && !stopping_) {
-    // Nothing new came, but what came before may still wait for its sync.
-    const bool syncs = journal_.unsynced() && !store_.fatal() && !(settles_ && should_settle());
-    if (!syncs && !should_settle()) {
+    const std::optional<Chore> chore = NextChore();
+    if (!chore) {
       wake_.wait(lock);
-      continue;
+    } else if (wake_.wait_for(lock, std::chrono::nanoseconds(chore->delay_ns)) == std::cv_status::timeout) {
+      lock.unlock();
+      (this->*chore->run)();
+      lock.lock();
     }
-    const std::chrono::nanoseconds delay(syncs ? journal_.NsUntilNextSync() : store_.options().settle_ns);
-    if ((syncs || !settles_) && wake_.wait_for(lock, delay) != std::cv_status::timeout) continue;
-    lock.unlock();
-    syncs ? journal_.SyncInBackground() : Settle();
-    lock.lock();
   }
 }
 

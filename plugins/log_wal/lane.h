@@ -10,6 +10,7 @@
 #include <deque>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -73,6 +74,14 @@ class Lane {
   };
 
   void Run();
+  // What a lane does after it has been idle for so long.
+  struct Chore {
+    uint64_t delay_ns;
+    void (Lane::*run)();
+  };
+  std::optional<Chore> NextChore() const;
+  void SyncInBackground();
+  void SyncReceipt() { journal_.SyncReceiptInBackground(); }
   void AwaitWork(std::unique_lock<Mutex>& lock);
   void Settle();
   bool HasGathered() const;

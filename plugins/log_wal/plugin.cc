@@ -272,6 +272,10 @@ void ForgetDropped(void* self, chr_log_group* handle) noexcept {
   });
 }
 
+int32_t KeptDeferred(void* self, chr_log_group* handle) noexcept {
+  return Of(self).lost_deferred().Find(handle->group->id) ? 0 : 1;
+}
+
 const chr_log_store kTable{sizeof(chr_log_store),
                            0,
                            &Caps,
@@ -292,7 +296,8 @@ const chr_log_store kTable{sizeof(chr_log_store),
                            &SetPolicy,
                            &DiskBytes,
                            &Dropped,
-                           &ForgetDropped};
+                           &ForgetDropped,
+                           &KeptDeferred};
 const chr_iface kInterfaces[] = {{CHR_LOG_STORE_1, &kTable}};
 const chr_plugin kPlugin{sizeof(chr_plugin),
                          CHR_ABI_EPOCH,

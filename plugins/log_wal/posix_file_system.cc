@@ -15,10 +15,10 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
-#include <fstream>
 #include <map>
 #include <span>
 
+#include "plugins/log_wal/cache_id.h"
 #include "plugins/log_wal/file_system.h"
 #include "plugins/log_wal/format.h"
 #include "plugins/log_wal/inode_pin.h"
@@ -288,12 +288,7 @@ class PosixFileSystem final : public FileSystem {
     locked_path_ = path;
     return ::flock(lock_fd_, LOCK_EX | LOCK_NB) == 0 ? 0 : errno;
   }
-  uint64_t BootId() override {
-    std::string uuid;
-    std::ifstream("/proc/sys/kernel/random/boot_id") >> uuid;
-    std::erase(uuid, '-');
-    return std::strtoull(uuid.substr(0, 16).c_str(), nullptr, 16);
-  }
+  uint64_t CacheId() override { return CacheIdOf(locked_path_); }
 
  private:
   static int Sync(int fd) { return ::fsync(fd) == 0 ? 0 : SyncError(errno); }

@@ -18,7 +18,7 @@ constexpr size_t kCheckedBytes = 16;
 Receipts::Found Receipts::Read() const {
   FilePtr file;
   uint64_t size = 0;
-  if (fs_.Open(path_, false, &file) != 0 || file->Size(&size) != 0) return {};
+  if (fs_.Open(path(), false, &file) != 0 || file->Size(&size) != 0) return {};
   std::vector<uint8_t> bytes(std::min<uint64_t>(size, (1 + kLanesMax) * kSlotBytes));
   if (file->ReadAt(0, bytes.data(), bytes.size()) != 0) return {};
   Found found;
@@ -31,19 +31,26 @@ Receipts::Found Receipts::Read() const {
       found.complete_run = 0;
     } else if (at > 0) {
       found.sequences[key] = value;
-    } else if (key == fs_.BootId()) {
+    } else if (key == fs_.CacheId()) {
       found.complete_run = value;
     }
   }
   return found;
 }
 
-void Receipts::Open(uint64_t run) {
-  if (fs_.Open(path_, true, &file_) != 0) file_.reset();
-  WriteSlot(0, fs_.BootId(), run);
+void Receipts::Open(uint64_t complete_run) {
+  if (fs_.Open(path(), true, &file_) != 0) file_.reset();
+  WriteSlot(0, fs_.CacheId(), complete_run);
 }
 
 void Receipts::Write(uint32_t lane, uint64_t file_id, uint64_t sequence) { WriteSlot(1 + lane, file_id, sequence); }
+
+// A failure is not fatal, since a full disk with copy-on-write causes one too.
+void Receipts::Sync() {
+  if (file_ && file_->SyncData() != 0) Revoke();
+  name_is_synced_ = name_is_synced_ || fs_.SyncDirectory(directory_) == 0;
+  syncs_.store(false);
+}
 
 // A file that lacks a receipt must not pass for complete.
 void Receipts::WriteSlot(size_t slot, uint64_t key, uint64_t value) {
@@ -53,7 +60,7 @@ void Receipts::WriteSlot(size_t slot, uint64_t key, uint64_t value) {
   bytes.Put(value);
   bytes.Put(Crc32c(bytes.out().data(), kCheckedBytes));
   bytes.out().resize(kSlotBytes, '\0');
-  if (file_->WriteAt(slot * kSlotBytes, bytes.out().data(), kSlotBytes) != 0) (void)fs_.Remove(path_);
+  if (file_->WriteAt(slot * kSlotBytes, bytes.out().data(), kSlotBytes) != 0) (void)fs_.Remove(path());
 }
 
 }  // namespace chronik_log_wal

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Notes up to which frame each lane has synced its journal. Nothing in the journal tells that of its last frame, so
-// damage there would look like a torn write, and a start would drop a commit that was acknowledged.
+// damage there could look like a torn write, and a start would drop a commit that was acknowledged.
 //
-// The file is never synced, so a note costs no operation of the disk. It is evidence only: a note that is missing or
-// old is no error. FORMAT.md has the bytes.
+// No commit waits for a sync of this file, and while frames follow each other it needs none: each proves the one before
+// it. It is evidence only: a note that is missing or old is no error. FORMAT.md has the bytes.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <map>
 #include <string>
+#include <utility>
 
 #include "plugins/log_wal/file_system.h"
 
@@ -18,23 +20,31 @@ class Receipts {
  public:
   struct Found {
     std::map<uint64_t, uint64_t> sequences;  // of the last synced frame, by the id of its journal file
-    uint64_t complete_run = 0;               // no receipt of this run is lost, as the machine has kept running; 0: none
+    uint64_t complete_run = 0;               // no write of this run is lost, as the page cache is the same; 0: none
   };
 
-  Receipts(FileSystem& fs, const std::string& directory) : fs_(fs), path_(directory + "/receipts") {}
+  Receipts(FileSystem& fs, std::string directory) : fs_(fs), directory_(std::move(directory)) {}
 
   Found Read() const;
-  // Before the lanes get operations.
-  void Open(uint64_t run);
+  // Before the lanes start. `complete_run` is 0 if a later start must not rely on this one's notes of what was lost.
+  void Open(uint64_t complete_run);
   // On the lane's thread, before the operations of those frames complete.
   void Write(uint32_t lane, uint64_t file_id, uint64_t sequence);
+  // Returns whether the caller has to arrange for a Sync. It has not while an earlier one runs.
+  bool ClaimSync() { return !syncs_.exchange(true); }
+  void Sync();
+  // A write or a sync has failed, so the page cache may lose bytes while the machine keeps running.
+  void Revoke() { WriteSlot(0, 0, 0); }
 
  private:
+  std::string path() const { return directory_ + "/receipts"; }
   void WriteSlot(size_t slot, uint64_t key, uint64_t value);
 
   FileSystem& fs_;
-  const std::string path_;
+  const std::string directory_;
   FilePtr file_;  // null if it could not be created, as on a full disk
+  std::atomic<bool> syncs_{false};
+  bool name_is_synced_ = false;
 };
 
 }  // namespace chronik_log_wal

@@ -2,6 +2,7 @@
 #include "plugins/log_wal/recovery.h"
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <cerrno>
 #include <iterator>
@@ -98,8 +99,8 @@ Failure Recovery::ReadFile(const std::string& name, const std::vector<std::strin
   // A later run has checked the last frames already, and may have changed the segments since.
   const auto later = std::ranges::lower_bound(names, JournalFileName({.run = next.run + 1}));
   const bool is_newest_run = later == names.end() || !later->starts_with("j-");
-  const auto check = [&](const std::vector<Record>& records, bool* is_torn) {
-    return is_newest_run ? early_references_.Check(records, is_torn) : Failure{};
+  const auto check = [&](const std::vector<Record>& records, WriteState* state) {
+    return is_newest_run ? early_references_.Check(records, state) : Failure{};
   };
   if (Failure f = found.ReadFrames(durable, check, count); !f.ok()) return f;
   warnings_.insert(warnings_.end(), found.warnings.begin(), found.warnings.end());
@@ -186,36 +187,55 @@ Failure Recovery::CheckLength(const FoundJournal& found, bool last_frame_is_mark
   return {};
 }
 
-// The note is durable before the start overwrites or removes a dropped frame. Journals of earlier runs have theirs.
+// The notes are durable before the start overwrites or removes a dropped frame. Journals of earlier runs have theirs.
 Failure Recovery::NoteDroppedCommits() {
-  DroppedCommits& commits = store_.dropped_commits();
+  const std::array lists{&store_.dropped_commits(), &store_.lost_deferred()};
   std::vector<uint64_t> groups;
   for (const auto& [id, group] : store_.groups_) groups.push_back(id);
-  commits.Load(groups);
+  for (DroppedCommits* const list : lists) list->Load(groups);
   const uint64_t run = files_.empty() ? 0 : files_.back().file.header.run;
+  const bool kept_cache = receipts_.complete_run >= run;  // a start may have ended before its first journal
+  if (!kept_cache && !CHRONIK_MUTANT(power_cut_counts_as_a_crash)) {
+    for (const uint64_t id : groups) store_.lost_deferred().Add(id, DroppedCommits::kUnknown);
+  }
   std::map<uint32_t, FoundJournal*> last_files;  // by lane
   for (FoundJournal& found : files_) {
-    if (found.file.header.run == run && run != receipts_.complete_run) last_files[found.file.header.lane] = &found;
+    if (found.file.header.run == run) last_files[found.file.header.lane] = &found;
   }
   for (const auto& [lane, found] : last_files) {
-    FoundJournal::Dropped dropped;
-    if (Failure f = found->ReadDropped(&dropped); !f.ok()) return f;
-    if (!dropped.warning.empty()) store_.host().Log(CHR_LOG_WARN, dropped.warning);
-    if (store_.options().sync_always) NoteDropped(lane, dropped);
+    if (Failure f = NoteLossesOf(*found, kept_cache); !f.ok()) return f;
   }
-  const int error = commits.Save();
-  return error == 0 || IsFull(error) ? Failure{} : Io("writing " + commits.path(), error);
+  for (DroppedCommits* const list : lists) {
+    const int error = list->Save();
+    if (error != 0 && !IsFull(error)) return Io("writing " + list->path(), error);
+    has_noted_losses_ &= error == 0;
+  }
+  return {};
 }
 
-void Recovery::NoteDropped(uint32_t lane, const FoundJournal::Dropped& dropped) {
-  DroppedCommits& commits = store_.dropped_commits();
-  for (const auto& [id, group] : store_.groups_) {
-    if (dropped.is_unreadable && group->state.lane == lane) commits.Add(id, DroppedCommits::kUnknown);
+// With the page cache, every synced commit that has completed has its receipt. A deferred one may have none yet.
+Failure Recovery::NoteLossesOf(FoundJournal& found, bool kept_cache) {
+  const uint32_t lane = found.file.header.lane;
+  if (kept_cache) {
+    if (!found.EndsLikeAfterAKill()) NoteLane(store_.lost_deferred(), lane);
+    return {};
   }
+  FoundJournal::Dropped dropped;
+  if (Failure f = found.ReadDropped(&dropped); !f.ok()) return f;
+  if (!dropped.warning.empty()) store_.host().Log(CHR_LOG_WARN, dropped.warning);
+  if (!store_.options().sync_always) return {};
+  if (dropped.is_unreadable) NoteLane(store_.dropped_commits(), lane);
   for (const Record& record : dropped.records) {
     const GroupPtr group = store_.Find(record.group);
     if (const auto last = group ? DroppedCommits::LossOf(record, group->state.hard_state) : std::nullopt)
-      commits.Add(record.group, *last);
+      store_.dropped_commits().Add(record.group, *last);
+  }
+  return {};
+}
+
+void Recovery::NoteLane(DroppedCommits& list, uint32_t lane) {
+  for (const auto& [id, group] : store_.groups_) {
+    if (group->state.lane == lane) list.Add(id, DroppedCommits::kUnknown);
   }
 }
 
@@ -237,7 +257,7 @@ Failure Recovery::MakeDurable(FoundJournal& found) {
       return Io("writing " + found.file.path + " again", error);
   }
   if (found.ends_before_frame) {  // later starts would believe that frame
-    const std::string zeros(kFrameHeaderBytes, '\0');
+    const std::string zeros(kSectorBytes, '\0');
     if (const int error = file.WriteAt(found.end, zeros.data(), zeros.size()))
       return Io("writing " + found.file.path, error);
   }

@@ -27,6 +27,8 @@ class Recovery {
   // Reads the tails from the journal, and writes what exceeds Options::recovery_bytes_max to segments. After the lanes
   // have taken their disk space, and before the flusher starts.
   Failure FillTails();
+  // False if the disk was too full for the lists of groups that may have lost commits.
+  bool has_noted_losses() const { return has_noted_losses_; }
 
  private:
   using Frame = FoundJournal::Frame;
@@ -65,7 +67,8 @@ class Recovery {
   Failure CheckGroups();
   Failure FindDeadFiles(const GroupPtr& group);
   Failure NoteDroppedCommits();
-  void NoteDropped(uint32_t lane, const FoundJournal::Dropped& dropped);
+  Failure NoteLossesOf(FoundJournal& found, bool kept_cache);
+  void NoteLane(DroppedCommits& list, uint32_t lane);
   Failure MakeDurable(FoundJournal& found);
   GroupPtr AddGroup(const Record& record);
 
@@ -86,6 +89,7 @@ class Recovery {
   std::map<uint64_t, std::vector<UnknownTerms>> unknown_terms_;  // by group: see Group::FinishLoading
   uint64_t record_number_ = 0;
   uint64_t number_max_ = 0;
+  bool has_noted_losses_ = true;
 };
 
 }  // namespace chronik_log_wal

@@ -131,6 +131,7 @@ Failure Store::Start(const chr_log_sink* sink) {
   Recovery recovery(*this);
   if (Failure recovered = recovery.Run(); !recovered.ok()) return recovered;
   ballast_.Open();
+  receipts_.Open(recovery.has_noted_losses() ? run_ : 0);
   if (!options_.sync_always) {
     host_.Log(CHR_LOG_WARN, "sync = \"interval\": a power cut may lose the acknowledged messages of the last interval");
   }
@@ -141,7 +142,6 @@ Failure Store::Start(const chr_log_sink* sink) {
   for (const uint32_t lane : used) {
     if (Failure why; lanes_.Get(lane, &why) == nullptr) return why;
   }
-  receipts_.Open(run_);
   // From now on damage to the last frames that were found is no torn write. With a full disk the flusher does it later.
   if (const int error = mark_.CoverAll(); error != 0 && !IsFull(error))
     return {CHR_E_IO, "writing " + mark_.path() + ": " + std::strerror(error), error};
@@ -205,6 +205,7 @@ void Store::SetFatal(const std::string& why) {
   // The host hears of it before any call answers CHR_E_FATAL; a second failure waits until the first has closed the
   // store.
   CallOnce(fatal_once_, [&] {
+    receipts_.Revoke();
     host_.Fatal(CHR_E_FATAL, why + "; the log store takes nothing more until a restart");
     const std::scoped_lock lock(flush_mutex_);
     fatal_.store(true, std::memory_order_release);

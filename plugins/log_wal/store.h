@@ -65,6 +65,7 @@ struct Options {
   bool sync_always = true;
   uint64_t sync_interval_ns = 0;
   uint64_t slow_sync_ns_max = 2'000'000'000;  // deferred appends wait for a background sync that takes longer
+  uint64_t receipt_sync_ns = 100'000'000;     // a lane syncs its receipt when it has been idle for so long; 0: never
   uint64_t flush_retry_ns = 1'000'000'000;    // after a full disk
   uint64_t erase_delay_ns = 300'000'000'000;  // deleted payloads leave all files within it
   uint64_t erase_at_start_ns = 0;             // until the segments that a start has found are erased
@@ -139,6 +140,7 @@ class Store {
   FlushMark& mark() { return mark_; }
   Receipts& receipts() { return receipts_; }
   DroppedCommits& dropped_commits() { return dropped_commits_; }
+  DroppedCommits& lost_deferred() { return lost_deferred_; }
   void ForgetDropped(uint64_t group);
   SyncThreads& sync_threads() { return sync_threads_; }
   // Work that may block, on a thread of the host; Stop waits for it. False: it was not taken.
@@ -261,7 +263,8 @@ class Store {
   Eraser eraser_{*this};
   FlushMark mark_{*fs_, journal_directory()};
   Receipts receipts_{*fs_, options_.directory};
-  DroppedCommits dropped_commits_{*fs_, options_.directory};
+  DroppedCommits dropped_commits_{*fs_, options_.directory, "dropped"};
+  DroppedCommits lost_deferred_{*fs_, options_.directory, "unsynced"};
   SyncThreads sync_threads_{options_.sync_threads};
 
   Mutex flush_mutex_;

@@ -170,6 +170,7 @@ Options SmallOptions() {
   options.tail_bytes_max = 24 << 10;
   options.recovery_bytes_max = 32 << 10;
   options.flush_retry_ns = 1'000'000;
+  options.receipt_sync_ns = 0;                         // a test decides which operation of the disk comes next
   options.erase_at_start_ns = options.erase_delay_ns;  // segments stay as a test has left them
   return options;
 }

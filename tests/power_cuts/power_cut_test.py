@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Goal: a power cut on ext4 or XFS loses nothing that was acknowledged, and brings back nothing that was aborted. (B16, B33)
+"""Goal: a power cut on ext4 or XFS loses nothing that was acknowledged, and brings back nothing that was aborted. (B16, B33, B40)
 
 Method: the clients of workloads.py write to one broker or three, until all disks and the sink's lose power at a random moment.
 """
@@ -116,7 +116,23 @@ class Ext4OneNode(Cuts, RackTest):
     FILE_SYSTEM, NODES = "ext4", 1
 
 
-class Ext4ThreeNodes(Cuts, RackTest):
+class CutsOfThree(Cuts):
+    def test_two_nodes_go_on_without_the_third(self):
+        with self.set_up(3, self.FILE_SYSTEM, Store("log_wal")):
+            for cut in range(1, CUTS + 1):
+                self.work()
+                time.sleep(self.random.uniform(0, 1))
+                self.rack.cut_power(self.random)
+                self.pause()
+                self.rack.remount()
+                away, *back = self.random.sample(list(self.rack.nodes), 3)
+                self.rack.start(back)
+                self.await_paused()
+                self.assertEqual(self.problems(), {}, f"after cut {cut}")
+                self.rack.start([away])
+
+
+class Ext4ThreeNodes(CutsOfThree, RackTest):
     FILE_SYSTEM, NODES = "ext4", 3
 
 
@@ -124,7 +140,7 @@ class XfsOneNode(Cuts, RackTest):
     FILE_SYSTEM, NODES = "xfs", 1
 
 
-class XfsThreeNodes(Cuts, RackTest):
+class XfsThreeNodes(CutsOfThree, RackTest):
     FILE_SYSTEM, NODES = "xfs", 3
 
 
@@ -147,6 +163,15 @@ class Replicated:
                 self.rack.start()
                 self.await_paused()
                 self.assertEqual(self.problems(), {}, f"after cut {cut}")
+
+    def test_a_crash_of_all_loses_nothing_and_two_nodes_go_on(self):
+        with self.set_up_replicated():
+            self.work()
+            self.rack.crash()
+            self.pause()
+            self.rack.start(self.random.sample(list(self.rack.nodes), 2))
+            self.await_paused()
+            self.assertEqual(self.problems(), {})
 
     def test_the_power_cut_of_all_leaves_a_prefix_and_every_transaction(self):
         with self.set_up_replicated():

@@ -84,6 +84,12 @@ class Rack(Cluster):
             if node.process is not None and node.process.poll() is None:
                 node.kill()
 
+    def crash(self):
+        """No node sees another one die."""
+        for node in self.nodes.values():
+            node.freeze()
+        self.kill()
+
     def stop_syncing(self):
         """Restarts the brokers. All that they have written so far is safe."""
         self.kill()

@@ -21,7 +21,7 @@ endif()
 # The plugin's own list of sources, but for the operating system's files; with threads.h meaning ours. A program links this
 # or log_wal_core, never both.
 get_target_property(sources log_wal_core SOURCES)
-list(REMOVE_ITEM sources posix_file_system.cc staging_pool.cc)
+list(REMOVE_ITEM sources cache_id.cc posix_file_system.cc staging_pool.cc)
 list(APPEND sources plugin.cc faulty_file_system.cc)
 list(TRANSFORM sources PREPEND ${PROJECT_SOURCE_DIR}/plugins/log_wal/)
 chronik_library(chronik_simulation
@@ -51,7 +51,7 @@ chronik_library(chronik_simulated_cluster
           swarm/health_oracle.cc swarm/health_scenes.cc swarm/copy_oracle.cc swarm/failback.cc swarm/reader.cc swarm/teams.cc
           swarm/links.cc swarm/queues.cc swarm/source.cc swarm/store_scenes.cc
           swarm/ledger.cc swarm/operations.cc swarm/retry_queue.cc swarm/run.cc swarm/sink_scenes.cc swarm/traffic.cc
-          swarm/world.cc swarm/rule_client.cc swarm/half_broken_scenes.cc swarm/power_scenes.cc swarm/scratch_topic.cc
+          swarm/world.cc swarm/rule_client.cc swarm/half_broken_scenes.cc swarm/majority_scenes.cc swarm/power_scenes.cc swarm/scratch_topic.cc
           swarm/key_order_oracle.cc swarm/ordered_queue.cc swarm/streams_application.cc
   PUBLIC chronik_balancer chronik_datacenters chronik_validators chronik_links chronik_queues chronik_restore chronik_undelete
          chronik_streams chronik_simulation chronik_broker chronik_health chronik_cluster chronik_log chronik_replica chronik_raft chronik_base)

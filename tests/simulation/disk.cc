@@ -120,7 +120,7 @@ class SimMount final : public FileSystem {
   int Lock(const std::string& path) override {
     return Do("disk.lock", path, [&] { return inner_->Lock(path); });
   }
-  uint64_t BootId() override { return inner_->BootId(); }
+  uint64_t CacheId() override { return inner_->CacheId(); }
 
  private:
   template <class Operation>

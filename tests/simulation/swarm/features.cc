@@ -51,6 +51,7 @@ constexpr auto kFeatureRows = std::to_array<FeatureRow>({
     {.name = "damaged-commit", .excludes = Bit(Feature::kOneNode) | Bit(Feature::kDatacenters)},
     {.name = "bad-sector", .excludes = Bit(Feature::kOneNode)},
     {.name = "power-cuts", .excludes = Bit(Feature::kVersions) | Bit(Feature::kDatacenters)},
+    {.name = "node-away", .excludes = Bit(Feature::kOneNode) | Bit(Feature::kVersions) | Bit(Feature::kDatacenters)},
     {.name = "configs"},
     {.name = "delete-records"},
     {.name = "topics"},

@@ -53,6 +53,7 @@ enum class Feature : uint8_t {
   kDamagedCommit,  // at the end of a journal, while the only other copy is down
   kBadSector,
   kPowerCuts,  // of a minority and of all nodes, right after writes with durability=replicated
+  kNodeAway,   // one stays down while the others crash or lose power in their writes
 
   // Operators' actions
   kConfigs,

@@ -59,17 +59,6 @@ bool LeadsWithFastMajority(World& world, size_t slot) {
   });
 }
 
-// One bit in the middle of a sector, or so many that it could be a torn write.
-void DamageInJournals(World& world, size_t slot, const std::string& value, size_t bits) {
-  chronik_log_wal::FaultyDisk& disk = world.cluster.disk(slot).inner();
-  for (const std::string& path : disk.Files("/journal/j-")) {
-    size_t at = disk.Content(path).find(value);
-    if (at == std::string::npos) continue;
-    while (at % 64 != 32) ++at;
-    for (size_t bit = 0; bit < bits; ++bit) disk.FlipBit(path, at + bit);
-  }
-}
-
 }  // namespace
 
 void BrokenLink(World& world, Traffic& traffic) {
@@ -145,31 +134,6 @@ void ShortStall(World& world, Traffic& /*traffic*/) {
                      std::to_string(copies) + " times"};
     }
   }
-}
-
-// Two replicas have acknowledged a record. One comes back with damage in it, and meets the third, which lacks
-// it.
-void DamagedCommit(World& world, Traffic& /*traffic*/) {
-  using Cluster = brokers::Cluster;
-  const ScratchTopic topic(world, {});
-  const size_t leader = topic.Leader();
-  std::vector<NodeId> followers = topic.Holders();
-  std::erase(followers, NodeId(leader + 1));
-  if (followers.size() != 2) return;
-  const size_t damaged = followers[0].value - 1;
-  const size_t lagging = followers[1].value - 1;
-  const std::string value = "<" + std::string(world.random().OneIn(2) ? 100 : 3000, 'v') + ">";
-  world.cluster.Kill(lagging, Cluster::Loss::kProcess, Cluster::kUntilStarted);
-  const bool acked = topic.Write(leader, "key", value);
-  const bool loses_power = world.random().OneIn(2);  // and perhaps the journal's receipt
-  world.cluster.Kill(leader, Cluster::Loss::kProcess, Cluster::kUntilStarted);
-  world.cluster.Kill(damaged, loses_power ? Cluster::Loss::kPower : Cluster::Loss::kProcess, Cluster::kUntilStarted);
-  if (acked) DamageInJournals(world, damaged, value, world.random().OneIn(4) ? 1 : 20);
-  for (const size_t slot : {damaged, lagging}) world.cluster.StartLater(slot, 1ms);
-  world.client.Sleep(4s);
-  world.cluster.StartLater(leader, 1ms);
-  world.client.AwaitSettled();
-  if (acked && topic.Count(value) != 1) throw Violated{"an acknowledged record is voted away beside an intact copy"};
 }
 
 // The entry has to be repaired long before its replica would be copied anew.

@@ -37,6 +37,7 @@ std::vector<Scene> DrawScenes(World& world) {
                                {Feature::kDamagedCommit, &DamagedCommit},
                                {Feature::kPowerCuts, &PowerCutOfOne},
                                {Feature::kPowerCuts, &PowerCutOfAll},
+                               {Feature::kNodeAway, &NodeStaysAway},
                                {Feature::kSinkOutage, &SinkOutage},
                                {Feature::kMissingSink, &MissingSink},
                                {Feature::kOtherSink, &OtherSink},

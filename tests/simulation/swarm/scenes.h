@@ -20,9 +20,12 @@ void BrokenLink(World& world, Traffic& traffic);
 void ClockAhead(World& world, Traffic& traffic);
 void SlowDisk(World& world, Traffic& traffic);
 void ShortStall(World& world, Traffic& traffic);
-void DamagedCommit(World& world, Traffic& traffic);
 void BadSector(World& world, Traffic& traffic);
 void ReturnWithDeletedValue(World& world, Traffic& traffic);
+
+// majority_scenes.cc
+void NodeStaysAway(World& world, Traffic& traffic);
+void DamagedCommit(World& world, Traffic& traffic);
 
 // power_scenes.cc
 void PowerCutOfOne(World& world, Traffic& traffic);
