@@ -6,6 +6,7 @@
 
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/datacenters.h"
+#include "kernel/metadata/retention_guard.h"
 #include "kernel/metadata/topic_name.h"
 
 namespace chronik::api {
@@ -117,6 +118,9 @@ ConfigValues TopicConfigValues(const model::Settings& settings, const metadata::
     const int64_t wanted = metadata::ParseConfigInteger(values.front().value).value_or(1);
     values.front().value = std::to_string(std::min<int64_t>(wanted, std::ssize(topic.partitions.front().Voters())));
   }
+  const std::optional<int64_t> number = metadata::ParseConfigInteger(values.front().value);
+  if (const auto kept = number ? metadata::ProtectedLimit(topic.configs, key.name, *number) : std::nullopt)
+    values.front().value = std::to_string(*kept);
   return values;
 }
 

@@ -1,7 +1,7 @@
 # The interfaces that the Kafka API and the admin API use, and BrokerNode, which assembles the layers below.
 chronik_library(chronik_broker
   SOURCES admin_service.cc batch_forwarder.cc broker_node.cc election_waiters.cc group_reporter.cc lag_scan.cc shard_control_plane.cc shard_coordinators.cc
-    missing_features.cc shard_data_plane.cc
+    missing_features.cc retention_keeper.cc shard_data_plane.cc
   PUBLIC chronik_controller chronik_coordinator)
 chronik_hot_unit(shard_data_plane.cc)
 chronik_alone(membership_test.cc)

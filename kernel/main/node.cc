@@ -11,6 +11,7 @@
 
 #include "kernel/admin/kernel_routes.h"
 #include "kernel/base/version.h"
+#include "kernel/broker/retention_keeper.h"
 #include "kernel/config/kafka_names.h"
 #include "kernel/config/scope.h"
 #include "kernel/controller/membership/stamp_exchange.h"
@@ -270,6 +271,7 @@ Status Node::Impl::MakeBroker() {
   }
   broker = std::make_unique<broker::BrokerNode>(settings, std::move(environment));
   rights = &broker->AddService<RightsGuard>(setup);
+  broker->AddService<broker::RetentionKeeper>();
   return {};
 }
 

@@ -9,6 +9,7 @@
 #include "kernel/metadata/link.h"
 #include "kernel/metadata/link_cut.h"
 #include "kernel/metadata/replication_throttle.h"
+#include "kernel/metadata/retention_guard.h"
 
 namespace chronik::metadata {
 namespace {
@@ -174,6 +175,9 @@ TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults
   ReadInteger(configs, "message.timestamp.after.max.ms", &settings.timestamp_after_max_ms);
   ReadInteger(configs, "retention.ms", &settings.retention_ms);
   ReadInteger(configs, "retention.bytes", &settings.retention_bytes);
+  ReadInteger(configs, "min.compaction.lag.ms", &settings.min_compaction_lag_ms);
+  ReadInteger(configs, "delete.retention.ms", &settings.delete_retention_ms);
+  GuardLimits(configs, settings);
   if (const std::string* policy = ValidValue(configs, "cleanup.policy")) {
     settings.compact = policy->find("compact") != std::string::npos;
     if (policy->find("delete") == std::string::npos) settings.retention_ms = settings.retention_bytes = -1;
@@ -185,9 +189,7 @@ TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults
   settings.deletes_tier &= !settings.tiered;
   ReadInteger(configs, "local.retention.ms", &settings.local_retention_ms);
   ReadInteger(configs, "local.retention.bytes", &settings.local_retention_bytes);
-  ReadInteger(configs, "min.compaction.lag.ms", &settings.min_compaction_lag_ms);
   ReadInteger(configs, "max.compaction.lag.ms", &settings.max_compaction_lag_ms);
-  ReadInteger(configs, "delete.retention.ms", &settings.delete_retention_ms);
   ReadInteger(configs, "segment.bytes", &settings.segment_bytes);
   ReadInteger(configs, "segment.ms", &settings.segment_ms);
   if (const std::string* ratio = ValidValue(configs, "min.cleanable.dirty.ratio"))

@@ -66,7 +66,8 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      {},
      0},
     ChronikOnly({"deletion.protection", ConfigType::kBoolean, "false", kNoSynonym, kHonoured,
-                 "Refuses requests to delete the topic or its records. Retention and compaction go on."}),
+                 "Refuses requests to delete the topic or its records, and changes that would delete them sooner. "
+                 "Retention and compaction go on."}),
     ChronikOnly(
         {"durability", ConfigType::kString, "synced", kNoSynonym, kHonoured,
          "Whether a record is acknowledged once a majority has synced it to disk, or once a majority has written "

@@ -30,6 +30,12 @@ constexpr std::array<std::string_view, 6> kOfInternalTopics = {"compression.type
                                                                metadata::kLeaderThrottledReplicas,
                                                                metadata::kFollowerThrottledReplicas};
 
+// A tool that replaces all configs of a resource was written for Kafka, and writes back only those that it can set
+// there.
+bool IsReplaced(const metadata::ConfigKey& key) {
+  return !key.chronik_only && key.name != metadata::kDeleteTopicEnable;
+}
+
 Status CheckChange(const model::ConfigChange& change) {
   if (change.how != How::kDelete && !change.value)
     return Error{ErrorCode::kInvalidArgument, "config '" + change.name + "' has no value"};
@@ -137,7 +143,6 @@ Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& ima
   if (internal && change.replace)
     return Error{ErrorCode::kInvalidConfig, "the configs of an internal topic can be changed singly only"};
   metadata::SetTopicConfigs command{.id = topic->id, .set = {}, .remove = {}};
-  command.replace = change.replace;
   std::set<std::string_view> names;
   for (const model::ConfigChange& one : change.changes) {
     if (!names.insert(one.name).second)
@@ -146,6 +151,9 @@ Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& ima
     if (internal && std::find(kOfInternalTopics.begin(), kOfInternalTopics.end(), one.name) == kOfInternalTopics.end())
       return Error{ErrorCode::kInvalidConfig, one.name + " of an internal topic is the broker's own to decide"};
     Add(one, &command);
+  }
+  for (const metadata::ConfigKey& key : metadata::TopicConfigKeys()) {
+    if (change.replace && IsReplaced(key) && !names.contains(key.name)) command.remove.emplace_back(key.name);
   }
   // Only what is touched: what another release has left there does not prevent a change of the rest.
   const metadata::ConfigMap after = metadata::ChangedConfigs(topic->configs, command);
@@ -163,8 +171,6 @@ Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& ima
     for (const metadata::Partition& partition : topic->partitions)
       CHRONIK_RETURN_IF_ERROR(storage.Check(partition.replicas));
   }
-  if (metadata::SettingsOf(after).deletes_tier && !metadata::SettingsOf(topic->configs).deletes_tier)
-    CHRONIK_RETURN_IF_ERROR(metadata::CheckUnprotected(*topic));
   // A tiered topic can be changed through any broker, even one whose sink was removed.
   CHRONIK_RETURN_IF_ERROR(metadata::CheckTiering(after, has_sink || metadata::SettingsOf(topic->configs).tiered));
   return command;
@@ -178,7 +184,7 @@ Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metada
   const NodeId node(static_cast<uint64_t>(metadata::ParseConfigInteger(change.broker).value_or(0)));
   const bool exists = change.broker.empty() || image.FindBroker(node) != nullptr;
   const bool configured = exists && image.broker_configs().contains(node);
-  metadata::SetBrokerConfigs command{node, {}, {}, change.replace};
+  metadata::SetBrokerConfigs command{node, {}, {}, false};
   std::set<std::string_view> names;
   for (const model::ConfigChange& one : change.changes) {
     if (!names.insert(one.name).second)
@@ -191,8 +197,11 @@ Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metada
     if (!value.ok()) return value.error();
     command.set.emplace(one.name, *value);
   }
-  if (command.set.empty() && command.remove.empty() && !(command.replace && configured))
-    return std::optional<metadata::SetBrokerConfigs>();
+  for (const metadata::ConfigKey& key : metadata::DynamicBrokerConfigKeys()) {
+    if (change.replace && configured && IsReplaced(key) && !names.contains(key.name))
+      command.remove.emplace_back(key.name);
+  }
+  if (command.set.empty() && command.remove.empty()) return std::optional<metadata::SetBrokerConfigs>();
   if (!exists) return Error{ErrorCode::kInvalidArgument, "there is no broker '" + change.broker + "'"};
   if (command.set.contains(metadata::kDeleteTopicEnable)) {
     if (node != NodeId{})
@@ -233,7 +242,7 @@ Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataIm
     for (const metadata::ConfigKey& key : type.keys) {
       const bool settable =
           type.check == nullptr || type.check(key.name, key.default_value, image.cluster_version()).ok();
-      if (replace && settable) command.configs.try_emplace(std::string(key.name));
+      if (replace && settable && IsReplaced(key)) command.configs.try_emplace(std::string(key.name));
     }
     CHRONIK_RETURN_IF_ERROR(CheckGroupTiming(image, command, type));
   }

@@ -49,8 +49,8 @@ chronik_unit(${owner_sources})
 target_sources(chronikctl PRIVATE passwords.cc revocations.cc)
 chronik_unit(passwords.cc revocations.cc)
 set(recovery_sources recovery/command.cc recovery/plan.cc recovery/surveyor.cc)
-target_sources(chronikctl PRIVATE ${recovery_sources} retention_warning.cc)
-chronik_unit(${recovery_sources} retention_warning.cc)
+target_sources(chronikctl PRIVATE ${recovery_sources})
+chronik_unit(${recovery_sources})
 chronik_alone(from_kafka.cc manual.cc recover.cc rejoin_loss.cc)
 target_compile_options(chronikctl PRIVATE $<${CHRONIK_CLANG}:-Wno-gnu-statement-expression>)  # macros of librdkafka
 chronik_test(ctl_unit_test SOURCES bytes_text_test.cc bytes_text.cc log_comparison_test.cc log_comparison.cc

@@ -10,7 +10,6 @@
 #include "tools/ctl/kafka_request.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/quantities.h"
-#include "tools/ctl/retention_warning.h"
 
 namespace chronik::ctl {
 namespace {
@@ -88,7 +87,6 @@ int TopicConfigSet(const Globals& globals, const TopicConfigOptions& options) {
     const std::string name = config.substr(0, equals);
     changes.push_back({name, kSet, PlainConfigValue(name, config.substr(equals + 1))});
   }
-  WarnOfShorterRetention(globals, options.topic, changes);
   return Change(globals, options, std::move(changes));
 }
 

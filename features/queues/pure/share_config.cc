@@ -21,6 +21,11 @@ constexpr ConfigKey ShareOption(const char* name, ConfigType type, const char* s
   return {name, type, standard, "", ConfigUse::kHonoured, doc, values};
 }
 
+constexpr ConfigKey ChronikOnly(ConfigKey key) {
+  key.chronik_only = true;
+  return key;
+}
+
 constexpr ConfigKey kCopyKey = ShareOption("errors.deadletterqueue.copy.record.enable", ConfigType::kBoolean, "false",
                                            "Whether a dead letter has the key and value of its record.");
 constexpr ConfigKey kDeadLetterKey = ShareOption("errors.deadletterqueue.topic.name", ConfigType::kString, "",
@@ -71,9 +76,23 @@ constexpr ConfigKey kOffloadKey{"share.assignor.offload.enable",
                                 "",
                                 ConfigUse::kNoEffect,
                                 "The assignor always runs on the coordinator's thread."};
-constexpr std::array kShareKeys = {kCopyKey,  kDeadLetterKey, kResetKey,   kDeliveriesKey, kIntervalKey, kIsolationKey,
-                                   kLocksKey, kLockKey,       kRenewKey,   kTimeoutKey,    kBackoffKey,  kBackoffMaxKey,
-                                   kDelayKey, kAssignmentKey, kOffloadKey, kWaitKey,       kOrderingKey};
+constexpr std::array kShareKeys = {kCopyKey,
+                                   kDeadLetterKey,
+                                   kResetKey,
+                                   kDeliveriesKey,
+                                   kIntervalKey,
+                                   kIsolationKey,
+                                   kLocksKey,
+                                   kLockKey,
+                                   kRenewKey,
+                                   kTimeoutKey,
+                                   ChronikOnly(kBackoffKey),
+                                   ChronikOnly(kBackoffMaxKey),
+                                   ChronikOnly(kDelayKey),
+                                   kAssignmentKey,
+                                   kOffloadKey,
+                                   ChronikOnly(kWaitKey),
+                                   ChronikOnly(kOrderingKey)};
 
 // "earliest", or "by_duration:" and an ISO 8601 duration as Java reads it.
 std::optional<std::chrono::milliseconds> ParseStartAge(std::string_view text) {

@@ -7,6 +7,7 @@
 #include "kernel/base/gather.h"
 #include "kernel/base/size_text.h"
 #include "kernel/groups/state_memory.h"
+#include "kernel/metadata/retention_guard.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/planner/config_plan.h"
 #include "kernel/planner/replication_factor.h"
@@ -278,15 +279,19 @@ void TopicService::ChangeConfigs(std::vector<model::TopicConfigChange> changes, 
 
 void TopicService::ChangeConfig(const model::TopicConfigChange& change, bool validate_only, Duration timeout,
                                 ErrorCallback done) {
-  const auto command = planner::PlanConfigs(*metadata_.image(), change, context_.settings.archive.enabled);
+  auto command = planner::PlanConfigs(*metadata_.image(), change, context_.settings.archive.enabled);
   if (!command.ok()) return done(command.error());
   if (const Status bytes = CheckMessageBytes(command->set); !bytes.ok()) return done(bytes.error());
   const metadata::TopicPtr topic = metadata_.image()->FindTopic(command->id);
+  const metadata::TopicSettings defaults = context_.topic_defaults.For({}, *metadata_.image());
+  if (const Status kept = metadata::CheckKeepsRecords(*topic, *command, defaults); !kept.ok())
+    return done(kept.error());
   TopicShape after = ShapeOf(*topic);
   after.configs = metadata::ChangedConfigs(topic->configs, *command);
   const Status allowed =
       context_.topic_rules.Check(*metadata_.image(), change.principal, topic.get(), after, validate_only);
   if (!allowed.ok()) return done(allowed.error());
+  metadata::AddGuardChanges(*topic, defaults, *command);
   if (validate_only) return done(ErrorOf(metadata::Apply(*metadata_.image(), *command)));
   metadata_.Propose(*command, timeout, ToError<metadata::Effect>(std::move(done)));
 }

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps the hidden configs of metadata/retention_guard.h up to date. Every node stores its own defaults in the
+// protected topics, if they keep more; the metadata's leader times the pauses of restored topics. Shard 0.
+#pragma once
+
+#include <set>
+
+#include "kernel/base/timer.h"
+#include "kernel/broker/broker_node.h"
+
+namespace chronik::broker {
+
+class RetentionKeeper final : public Service {
+ public:
+  explicit RetentionKeeper(BrokerNode& node);
+
+  std::string_view name() const override { return "retention"; }
+  void OnServing() override;
+  void OnImage(const metadata::MetadataImage& image, const metadata::Effect* effect) override;
+  void Stop() override { timer_.Cancel(); }
+
+ private:
+  void Review();
+  void ReviewIn(Duration delay);
+
+  controller::Controller& controller_;
+  Timer timer_;
+  std::set<TopicId> unsettled_;  // may need a change, now or later
+  bool proposing_ = false;
+};
+
+}  // namespace chronik::broker
