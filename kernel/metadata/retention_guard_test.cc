@@ -14,6 +14,10 @@ namespace {
 
 constexpr int64_t kWeekMs = 604'800'000;
 
+Topic TopicWith(ConfigMap configs) { return {{}, "t", {}, std::move(configs), {}}; }
+SetTopicConfigs Setting(ConfigMap configs) { return {{}, std::move(configs), {}}; }
+SetTopicConfigs Removing(const std::string& name) { return {{}, {}, {name}}; }
+
 Topic Changed(Topic topic, SetTopicConfigs change, const TopicSettings& defaults = {}) {
   AddGuardChanges(topic, defaults, change);
   topic.configs = ChangedConfigs(topic.configs, change);
@@ -21,7 +25,7 @@ Topic Changed(Topic topic, SetTopicConfigs change, const TopicSettings& defaults
 }
 
 Topic Protected(ConfigMap configs) {
-  return Changed({.name = "t", .configs = std::move(configs)}, {.set = {{"deletion.protection", "true"}}});
+  return Changed(TopicWith(std::move(configs)), Setting({{"deletion.protection", "true"}}));
 }
 
 std::string RefusalOf(const Topic& topic, const SetTopicConfigs& change) {
@@ -38,10 +42,12 @@ TEST(RetentionGuard, RefusesEachChangeThatDeletesSooner) {
                                              {"min.compaction.lag.ms", "4"},
                                              {"delete.retention.ms", "0"},
                                              {"remote.log.delete.on.disable", "true"}})
-    EXPECT_THAT(RefusalOf(topic, {.set = {{name, value}}}), testing::HasSubstr(name));
-  EXPECT_NE(RefusalOf(topic, {.remove = {"retention.ms"}}), "");
-  EXPECT_NE(RefusalOf(topic, {.set = {{"retention.ms", "30"}, {"deletion.protection", "false"}}}), "");
-  EXPECT_NE(RefusalOf(Protected({{"cleanup.policy", "compact"}}), {.lists = {{"cleanup.policy", "delete"}}}), "");
+    EXPECT_THAT(RefusalOf(topic, Setting({{name, value}})), testing::HasSubstr(name));
+  EXPECT_NE(RefusalOf(topic, Removing("retention.ms")), "");
+  EXPECT_NE(RefusalOf(topic, Setting({{"retention.ms", "30"}, {"deletion.protection", "false"}})), "");
+  EXPECT_NE(
+      RefusalOf(Protected({{"cleanup.policy", "compact"}}), {{}, {}, {}, {{"cleanup.policy", "delete", false, ""}}}),
+      "");
 }
 
 TEST(RetentionGuard, AllowsChangesThatKeepAsMuch) {
@@ -51,19 +57,19 @@ TEST(RetentionGuard, AllowsChangesThatKeepAsMuch) {
                                              {"local.retention.ms", "1"},
                                              {"segment.ms", "1000"},
                                              {"deletion.protection", "false"}})
-    EXPECT_EQ(RefusalOf(topic, {.set = {{name, value}}}), "") << name;
-  EXPECT_EQ(RefusalOf({.name = "t"}, {.set = {{"retention.ms", "30"}}}), "");
+    EXPECT_EQ(RefusalOf(topic, Setting({{name, value}})), "") << name;
+  EXPECT_EQ(RefusalOf(TopicWith({}), Setting({{"retention.ms", "30"}})), "");
 }
 
 TEST(RetentionGuard, FollowsOnlyTheDefaultsThatKeepMore) {
   const TopicSettings mistyped{.retention_ms = 30, .retention_bytes = 1};
-  Topic topic = Changed(Protected({}), {.remove = {"deletion.kept.retention.ms"}}, mistyped);
+  Topic topic = Changed(Protected({}), Removing("deletion.kept.retention.ms"), mistyped);
   EXPECT_EQ(SettingsOf(topic.configs, mistyped).retention_ms, kWeekMs);
   EXPECT_EQ(SettingsOf(topic.configs, mistyped).retention_bytes, -1);
   topic = Changed(topic, {}, {.retention_ms = 2 * kWeekMs});
   EXPECT_EQ(SettingsOf(topic.configs).retention_ms, 2 * kWeekMs);
-  EXPECT_EQ(RefusalOf(topic, {.set = {{"max.message.bytes", "77"}}}), "");
-  topic = Changed(topic, {.remove = {"deletion.protection"}});
+  EXPECT_EQ(RefusalOf(topic, Setting({{"max.message.bytes", "77"}})), "");
+  topic = Changed(topic, Removing("deletion.protection"));
   EXPECT_EQ(topic.configs, ConfigMap());
 }
 
@@ -72,7 +78,7 @@ TEST(RetentionGuard, APauseLastsFromAnHourToADay) {
   const WallTime now{hours(1000)};
   for (const auto& [retention, pause] :
        {std::pair("10000", hours(1)), {"7200000", hours(2)}, {"604800000", hours(24)}}) {
-    Topic topic{.configs = {{"retention.ms", retention}}};
+    Topic topic = TopicWith({{"retention.ms", retention}});
     const auto advance = [&topic](WallTime time) {
       SetTopicConfigs change;
       AdvancePause(topic, {}, time, change);
@@ -87,10 +93,10 @@ TEST(RetentionGuard, APauseLastsFromAnHourToADay) {
 }
 
 TEST(RetentionGuard, OnlyAShorterRetentionEndsAPauseEarly) {
-  Topic topic{.configs = {{"retention.ms", "5000"}}};
+  Topic topic = TopicWith({{"retention.ms", "5000"}});
   PauseRetention(topic.configs);
-  EXPECT_TRUE(IsPaused(Changed(topic, {.set = {{"retention.ms", "6000"}}}).configs));
-  EXPECT_FALSE(IsPaused(Changed(topic, {.set = {{"retention.ms", "4000"}}}).configs));
+  EXPECT_TRUE(IsPaused(Changed(topic, Setting({{"retention.ms", "6000"}})).configs));
+  EXPECT_FALSE(IsPaused(Changed(topic, Setting({{"retention.ms", "4000"}})).configs));
 }
 
 }  // namespace

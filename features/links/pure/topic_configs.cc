@@ -6,6 +6,7 @@
 
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/link_claims.h"
+#include "kernel/metadata/retention_guard.h"
 #include "kernel/metadata/topic_config.h"
 
 namespace chronik::link {
@@ -44,6 +45,14 @@ metadata::SetTopicConfigs FollowConfigs(const std::string& name, const Catalog::
       if (local.contains(key)) change.remove.push_back(key);
     } else if (!local.contains(key) || local.at(key) != config.value) {
       change.set[key] = config.value;
+    }
+  }
+  // The protection outranks the source's limits by itself, but not its policy.
+  if (const auto policy = change.set.find("cleanup.policy"); policy != change.set.end()) {
+    const Status kept = metadata::CheckKeepsRecords({{}, name, {}, local, {}}, {{}, {*policy}, {}}, defaults);
+    if (!kept.ok()) {
+      notes.push_back(kept.error().message);
+      change.set.erase(policy);
     }
   }
   const metadata::TopicSettings settings = metadata::SettingsOf(metadata::ChangedConfigs(local, change));
