@@ -9,11 +9,16 @@
 
 namespace chronik::partition {
 
-// A coordinator deletes only records that it has written again.
+// A coordinator deletes only records that it has written again. But a restore needs the decisions about transactions
+// for as long as one of their partitions may not be uploaded.
+Duration DeletedRecordsLifetime(const PartitionContext& partition, const archive::Options& options) {
+  if (partition.topic == "__transaction_state") return 2 * options.max_delay;
+  return metadata::IsInternalTopic(partition.topic) ? Duration(0) : options.keep_deleted;
+}
+
 bool KeepsDeletedRecords(const PartitionContext& partition, const PartitionArchive& archive) {
-  return archive.enabled() && archive.shard()->options().keep_deleted > Duration(0) &&
-         partition.replica.store().cluster_version() >= metadata::kFullBackupVersion &&
-         !metadata::IsInternalTopic(partition.topic);
+  return archive.enabled() && DeletedRecordsLifetime(partition, archive.shard()->options()) > Duration(0) &&
+         partition.replica.store().cluster_version() >= metadata::kFullBackupVersion;
 }
 
 bool AwaitsBackup(const PartitionContext& partition, const PartitionArchive& archive) {

@@ -3,9 +3,13 @@
 // they hold whoever has moved it: retention, DeleteRecords or a link.
 #pragma once
 
+#include "kernel/archive/options.h"
 #include "kernel/partition/partition_archive.h"
 
 namespace chronik::partition {
+
+// How long the archive keeps the deleted records of this partition.
+Duration DeletedRecordsLifetime(const PartitionContext& partition, const archive::Options& options);
 
 // Whether the archive keeps the deleted records of this partition.
 bool KeepsDeletedRecords(const PartitionContext& partition, const PartitionArchive& archive);

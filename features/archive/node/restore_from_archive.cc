@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Carries out `chronikd --restore`, and reports each partition on standard output.
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <iostream>
@@ -7,8 +8,10 @@
 
 #include "features/archive/restore/restore.h"
 #include "features/node.h"
+#include "kernel/archive/options.h"
 #include "kernel/base/log.h"
 #include "kernel/base/utc_time.h"
+#include "kernel/txn/options.h"
 
 namespace chronik::main {
 namespace {
@@ -21,9 +24,22 @@ void Print(const restore::RestoredPartition& partition) {
   if (partition.max_timestamp >= 0) std::cout << ", newest record " << FormatUtc(partition.max_timestamp);
   if (partition.aborted_transactions > 0)
     std::cout << "; open transactions aborted: " << partition.aborted_transactions;
+  if (partition.undone_transactions > 0) std::cout << "; commits undone: " << partition.undone_transactions;
   if (partition.lowered_offsets > 0) std::cout << "; group offsets lowered: " << partition.lowered_offsets;
   if (!partition.damage.empty()) std::cout << "; older records skipped: " << partition.damage;
   std::cout << std::endl;
+}
+
+void PrintCut(WallTime time) {
+  std::cout << "transactions that were committed from " << FormatUtc(time.time_since_epoch().count())
+            << " on are aborted, because the archive may lack a part of one" << std::endl;
+}
+
+// Health reports a longer lag. The expiration bounds it, or producers whose ids have expired would pass for new ones.
+std::chrono::milliseconds UploadLag(const Setup& setup) {
+  const Duration lag = 2 * setup.config.Read<archive::Options>().max_delay + std::chrono::minutes(1);
+  return std::chrono::ceil<std::chrono::milliseconds>(
+      std::min<Duration>(lag, setup.config.Read<txn::Options>().id_expiration));
 }
 
 Status PrintUnnamed(restore::Catalog& catalog, const metadata::MetadataImage& image) {
@@ -70,10 +86,20 @@ Result<metadata::ClusterVersion> RestoreFromArchive(const RestoreHost& host) {
     if (!host.stop_requested()) return {};
     return Error{ErrorCode::kShuttingDown, "the restore was interrupted; start with --restore again"};
   };
-  CHRONIK_RETURN_IF_ERROR(
-      restore::Restore(catalog, source,
-                       {host.store, host.lane, host.setup.settings.broker.node_id, host.cluster_id, host.lane.WallNow(),
-                        host.setup.restore_skips_damage, on_restored, on_progress}));
+  CHRONIK_RETURN_IF_ERROR(restore::Restore(catalog, source,
+                                           {host.store,
+                                            host.lane,
+                                            host.setup.settings.broker.node_id,
+                                            host.cluster_id,
+                                            host.lane.WallNow(),
+                                            host.setup.restore_skips_damage,
+                                            on_restored,
+                                            on_progress,
+                                            {},
+                                            UploadLag(host.setup),
+                                            &PrintCut}));
+  std::cout << "retention.ms deletes nothing for as long as it says, but for at least an hour and at most a day"
+            << std::endl;
   return source.cluster_version();
 }
 

@@ -8,9 +8,11 @@
 
 #include "features/archive/restore/blocking.h"
 #include "kernel/archive/block.h"
+#include "kernel/archive/flush_time.h"
 #include "kernel/archive/manifest_keys.h"
 #include "kernel/archive/receipt.h"
 #include "kernel/archive/sweep.h"
+#include "kernel/metadata/config_value.h"
 #include "kernel/metadata/snapshot.h"
 
 namespace chronik::restore {
@@ -121,6 +123,20 @@ Result<archive::Manifest> Catalog::ReadManifest(const std::string& cluster_id, G
       return Naming(prefix, manifest.error());
     CHRONIK_RETURN_IF_ERROR(List(prefix));
   }
+}
+
+std::optional<WallTime> Catalog::LastWritten(const std::string& prefix) const {
+  WallTime last;
+  for (auto at = objects_.lower_bound({prefix}); at != objects_.end() && at->key.starts_with(prefix); ++at)
+    last = std::max(last, at->created);
+  return last > WallTime() ? std::optional(last) : std::nullopt;
+}
+
+Result<WallTime> Catalog::ReadFlushTime(const std::string& cluster_id) {
+  const Result<Bytes> bytes = StartGet(sink_, archive::FlushTimeKey(cluster_id), 0, 0).get();
+  if (!bytes.ok()) return IsDamage(bytes.error()) ? Result<WallTime>(WallTime()) : bytes.error();
+  const std::string text(bytes->view().begin(), bytes->view().end());
+  return WallTime(std::chrono::milliseconds(metadata::ParseConfigInteger(text).value_or(0)));
 }
 
 std::vector<std::string> Catalog::BackupsOf(const std::string& cluster_id, GroupId group) const {

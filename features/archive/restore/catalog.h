@@ -7,6 +7,7 @@
 #include <functional>
 #include <future>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -58,6 +59,11 @@ class Catalog {
   // The newest one; of version 0 if the partition has not been archived. kNotFound if it has chunks or a receipt, but
   // no manifest.
   Result<archive::Manifest> ReadManifest(const std::string& cluster_id, GroupId group);
+
+  // The latest time that the sink gives for an image, a manifest or a chunk whose key begins with `prefix`.
+  std::optional<WallTime> LastWritten(const std::string& prefix) const;
+  // See archive/flush_time.h. The epoch if the object is missing or unreadable.
+  Result<WallTime> ReadFlushTime(const std::string& cluster_id);
 
   // The keys of a partition's backups of deleted records, as they were listed.
   std::vector<std::string> BackupsOf(const std::string& cluster_id, GroupId group) const;

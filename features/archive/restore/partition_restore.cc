@@ -44,9 +44,14 @@ class PartitionRestore {
   }
 
  private:
+  // A marker is changed only on the disk, so a tiered partition copies its chunks from the first such marker on.
+  bool StaysInSink(const archive::Chunk& chunk) const {
+    return source_.tiered && (source_.undone.empty() || chunk.next_offset <= *source_.undone.begin());
+  }
+
   void ExpectChunks() const {
     for (const archive::Chunk& chunk : manifest_.chunks) {
-      if (!source_.tiered || chunk.transactional) source_.catalog.Expect(source_.cluster_id, source_.group, chunk);
+      if (!StaysInSink(chunk) || chunk.transactional) source_.catalog.Expect(source_.cluster_id, source_.group, chunk);
     }
   }
 
@@ -69,20 +74,23 @@ class PartitionRestore {
 
   // The term before the first chunk is not archived. It only has to be the same on all replicas.
   archive::Position LogBegin() const {
-    if (source_.tiered || manifest_.chunks.empty()) return manifest_.end;
-    const archive::Chunk& first = manifest_.chunks.front();
-    return {first.first - 1, first.first_term, first.base_offset};
+    const auto first =
+        std::ranges::find_if_not(manifest_.chunks, [this](const auto& chunk) { return StaysInSink(chunk); });
+    if (first == manifest_.chunks.end()) return manifest_.end;
+    return {first->first - 1, first == manifest_.chunks.begin() ? first->first_term : std::prev(first)->last_term,
+            first->base_offset};
   }
 
   // A tiered partition needs only its transactions, to rebuild the index of aborted ones.
   Status ReadChunk(const archive::Chunk& chunk, const std::function<Status(std::vector<log::Entry>)>& visit) {
     CHRONIK_RETURN_IF_ERROR(source_.catalog.CheckListed(source_.cluster_id, source_.group, chunk));
-    if (source_.tiered && !chunk.transactional) return {};
+    if (StaysInSink(chunk) && !chunk.transactional) return {};
     return source_.catalog.ReadChunk(source_.cluster_id, source_.group, chunk, visit);
   }
 
   Status RestoreChunk(const archive::Chunk& chunk) {
     restored_.max_timestamp = std::max(restored_.max_timestamp, chunk.max_timestamp);
+    copies_ = !StaysInSink(chunk);
     return ReadChunk(chunk, [this](std::vector<log::Entry> block) { return RestoreBlock(std::move(block)); });
   }
 
@@ -92,15 +100,31 @@ class PartitionRestore {
     for (log::Entry& entry : entries) {
       bytes += entry.meta.bytes;
       if (entry.meta.kind == raft::EntryKind::kData) {
+        if (source_.undone.contains(entry.meta.base_offset)) CHRONIK_RETURN_IF_ERROR(TurnIntoAbort(entry));
         CHRONIK_RETURN_IF_ERROR(Replay(entry));
-      } else if (entry.meta.is_gap() || (entry.meta.kind == raft::EntryKind::kLink && !source_.tiered)) {
+      } else if (entry.meta.is_gap() || (entry.meta.kind == raft::EntryKind::kLink && copies_)) {
         CHRONIK_RETURN_IF_ERROR(state_.Apply(entry, target_.now));
       } else {
         entry = {{entry.meta.index, entry.meta.term, entry.meta.base_offset}, -1, {}};
       }
     }
-    if (!source_.tiered) CHRONIK_RETURN_IF_ERROR(AppendWithSegments(std::move(entries)));
+    if (copies_) CHRONIK_RETURN_IF_ERROR(AppendWithSegments(std::move(entries)));
     return target_.on_progress(bytes);
+  }
+
+  Status TurnIntoAbort(log::Entry& entry) {
+    const auto batch = records::BatchView::Parse(entry.body);
+    const auto commit = batch.ok() ? records::ParseEndMarker(*batch) : batch.error();
+    if (!commit.ok()) return commit.error();
+    Bytes abort = records::BuildEndMarker(batch->producer_id(), batch->producer_epoch(),
+                                          {.commit = false, .coordinator_epoch = commit->coordinator_epoch},
+                                          batch->max_timestamp());
+    records::AssignOffsets({abort.unsafe_mutable_data(), abort.size()}, batch->base_offset(),
+                           batch->partition_leader_epoch());
+    entry.meta.bytes = static_cast<uint32_t>(abort.size());
+    entry.body = std::move(abort);
+    ++restored_.undone_transactions;
+    return {};
   }
 
   // The archive does not have the segments, so they follow from the configs that the topic had last.
@@ -181,6 +205,8 @@ class PartitionRestore {
   archive::Manifest InheritedManifest() const {
     if (!source_.tiered) return {};
     archive::Manifest manifest = manifest_;
+    manifest.TruncateAfter(LogBegin().index);
+    if (manifest.chunks.empty() && !manifest_.chunks.empty()) return {};
     for (archive::Chunk& chunk : manifest.chunks) {
       if (chunk.origin.empty()) chunk.origin = source_.cluster_id;
     }
@@ -194,6 +220,7 @@ class PartitionRestore {
   partition::PartitionState state_{Offset(0)};
   partition::RetentionState retention_;
   RestoredPartition restored_;
+  bool copies_ = false;  // the current chunk goes to the disk
 };
 
 }  // namespace

@@ -2,6 +2,7 @@
 // Restores one partition: its archived entries, then what ends them cleanly, and the checkpoint that follows from both.
 #pragma once
 
+#include <set>
 #include <string>
 
 #include "features/archive/restore/group_offsets.h"
@@ -20,6 +21,7 @@ struct PartitionSource {
   GroupOffsets* offsets = nullptr;  // for a partition of __consumer_offsets
   metadata::LinkPhase link = metadata::LinkPhase::kNone;
   const metadata::TopicSettings* segment_limits = nullptr;  // null if the cluster version has no segments
+  std::set<Offset> undone = {};                             // see Cut
 };
 
 // The result lacks the partition's name.

@@ -5,12 +5,14 @@
 #include <utility>
 
 #include "features/archive/restore/partition_restore.h"
+#include "features/archive/restore/transaction_scan.h"
 #include "kernel/metadata/datacenters.h"
 #include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/link.h"
 #include "kernel/metadata/owners.h"
 #include "kernel/metadata/replication_throttle.h"
+#include "kernel/metadata/retention_guard.h"
 #include "kernel/metadata/snapshot.h"
 #include "kernel/metadata/topic_config.h"
 
@@ -18,9 +20,6 @@ namespace chronik::restore {
 namespace {
 
 constexpr std::string_view kOffsetsTopic = "__consumer_offsets";
-// It is left out, because its producer epochs may be older than those in the partitions. The restore has ended all
-// transactions, and their producers get new ids.
-constexpr std::string_view kTransactionsTopic = "__transaction_state";
 constexpr int64_t kProducerIdsSkipped = 1'000'000'000;  // more than can have been given out since the image
 
 metadata::ImagePtr ImageOfOneNode(const metadata::MetadataImage& source, const RestoreTarget& target) {
@@ -35,6 +34,8 @@ metadata::ImagePtr ImageOfOneNode(const metadata::MetadataImage& source, const R
     topic.configs.erase(std::string(metadata::kLeaderThrottledReplicas));
     topic.configs.erase(std::string(metadata::kFollowerThrottledReplicas));
     topic.configs.erase(std::string(metadata::kHomeDatacenterConfig));
+    if (metadata::SettingsOf(topic.configs).retention_ms >= 0 || metadata::IsPaused(topic.configs))
+      metadata::PauseRetention(topic.configs);
     for (metadata::Partition& partition : topic.partitions) {
       const auto replicas = std::max(static_cast<uint8_t>(partition.replicas.size()), partition.restored_replicas);
       partition = {.group = partition.group, .replicas = {target.node}, .founders = {ReplicaId(target.node, 0)}};
@@ -64,20 +65,22 @@ metadata::ImagePtr ImageOfOneNode(const metadata::MetadataImage& source, const R
 }
 
 Status RestoreTopic(Catalog& catalog, const metadata::MetadataImage& archived, const metadata::Topic& topic,
-                    const RestoreTarget& target, PartitionEnds& ends) {
+                    const RestoreTarget& target, const Cut& cut, PartitionEnds& ends) {
   const metadata::TopicSettings settings =
       metadata::SettingsOf(topic.configs, metadata::SettingsOf(metadata::DynamicTopicDefaults(archived, NodeId{})));
   const bool has_segments = archived.cluster_version() >= metadata::kSegmentsVersion;
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
     const PartitionId partition(static_cast<int32_t>(i));
     GroupOffsets offsets(ends);
+    const auto undone = cut.undone.find({topic.name, partition.value});
     const PartitionSource source{catalog,
                                  archived.cluster_id(),
                                  topic.partitions[i].group,
                                  settings.tiered && !settings.compact,
                                  topic.name == kOffsetsTopic ? &offsets : nullptr,
                                  settings.link,
-                                 has_segments ? &settings : nullptr};
+                                 has_segments ? &settings : nullptr,
+                                 undone != cut.undone.end() ? undone->second : std::set<Offset>()};
     auto restored = RestorePartition(source, target);
     if (!restored.ok()) {
       const char* const hint = IsDamage(restored.error()) ? "; --restore-skip-damaged restores what follows" : "";
@@ -100,9 +103,12 @@ Status Restore(Catalog& catalog, const metadata::MetadataImage& source, const Re
   image->ForEachTopic([&topics](const metadata::TopicPtr& topic) { topics.push_back(topic); });
   // The offsets come last, when the ends of all partitions are known.
   std::ranges::stable_partition(topics, [](const metadata::TopicPtr& topic) { return topic->name != kOffsetsTopic; });
+  const Result<Cut> cut = FindCut(catalog, source, target);
+  if (!cut.ok()) return cut.error();
+  if (cut->time && target.on_cut) target.on_cut(*cut->time);
   PartitionEnds ends;
   for (const metadata::TopicPtr& topic : topics)
-    CHRONIK_RETURN_IF_ERROR(RestoreTopic(catalog, source, *topic, target, ends));
+    CHRONIK_RETURN_IF_ERROR(RestoreTopic(catalog, source, *topic, target, *cut, ends));
   LogWriter metadata_log(target, Term(1));
   CHRONIK_RETURN_IF_ERROR(metadata_log.Create(kMetaGroup, {LogIndex(1), Term(1), Offset(0)}));
   return metadata_log.Finish(ReplicaId(target.node, 0), metadata::EncodeImage(*image));

@@ -156,6 +156,15 @@ int64_t CommittedOffset(Client& client, const std::string& group, const std::str
   return FetchCommit(client, group, topic).offset;
 }
 
+// Each transaction commits its own number as the offset.
+void AuditRestoredOffsets(World& world, Client& restored) {
+  const std::string number = FetchCommit(restored, kTransactionalId, kPlainTopic).metadata;
+  const uint64_t newest = number.empty() ? 0 : std::stoull(number);
+  for (const auto& [transaction, outcome] : world.ledger.transactions) {
+    if (transaction >= newest) world.Expect(world.ledger.NoteRestored(transaction, transaction == newest));
+  }
+}
+
 void Audit(World& world) {
   world.client.AwaitSettled();
   for (const model::PartitionRef& ref : world.Partitions()) {

@@ -22,6 +22,9 @@ std::optional<Offset> CheckReplica(World& world, Client& client, size_t slot, co
 void Audit(World& world);
 int64_t CommittedOffset(Client& client, const std::string& group, const std::string& topic = kPlainTopic);
 
+// The restored offset of the transactions' group must be that of the newest transaction whose records are restored.
+void AuditRestoredOffsets(World& world, Client& restored);
+
 // The one that a restore would use; of version 0 if there is none.
 archive::Manifest PublishedManifest(const Bucket& bucket, const std::string& cluster_id, GroupId group);
 // Waits until the sink has every partition to its end, and the current metadata.

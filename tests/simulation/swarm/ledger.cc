@@ -18,8 +18,10 @@ Error Wrong(const Ledger::Partition& partition, Offset offset, const std::string
                                    std::to_string(offset.value) + ": " + what};
 }
 
-bool IsAbortedByRestore(const Scan& scan, Offset offset) {
-  return scan.archive_end && scan.aborted.contains(offset) && scan.aborted.at(offset) >= *scan.archive_end;
+bool IsAbortedByRestore(const Scan& scan, Offset offset) { return scan.archive_end && scan.aborted.contains(offset); }
+
+bool IsOpenInArchive(const Scan& scan, Offset offset) {
+  return IsAbortedByRestore(scan, offset) && scan.aborted.at(offset) >= *scan.archive_end;
 }
 
 }  // namespace
@@ -54,7 +56,7 @@ bool Ledger::MayBeCompacted(const Partition& partition, const Record& record, co
   const auto supersedes = [&](const Record& other) {
     if (other.key != record.key || OutcomeOf(other) == Outcome::kNotCommitted) return false;
     if (!other.offset) return true;
-    const bool restored = *other.offset < scan.end && !IsAbortedByRestore(scan, *other.offset);
+    const bool restored = *other.offset < scan.end && !IsOpenInArchive(scan, *other.offset);
     return other.offset > record.offset && (!scan.archive_end || restored || circumstances_.archive_paused);
   };
   return partition.compacted &&
@@ -112,6 +114,23 @@ Status Ledger::CheckStep(const Partition& partition, const Scan& scan) const {
   return Wrong(partition, start, "retention has cut the segment from " + std::to_string(partition.start.value));
 }
 
+Status Ledger::NoteRestored(uint64_t transaction, bool visible) {
+  if (transaction == 0 || circumstances_.wrong_clocks) return {};
+  if (restored_transactions.try_emplace(transaction, visible).first->second == visible) return {};
+  return Error{ErrorCode::kCorrupt, "a part of transaction " + std::to_string(transaction) + " is restored"};
+}
+
+// Compaction turns committed records into plain ones, which no restore can abort.
+Status Ledger::CheckRestored(const Partition& partition, const Scan& scan) {
+  for (const auto& [offset, number] : partition.log) {
+    const bool visible = scan.records.contains(offset);
+    const bool absent = offset >= *scan.archive_end || scan.aborted.contains(offset);
+    if (visible ? !partition.compacted : absent)
+      CHRONIK_RETURN_IF_ERROR(NoteRestored(partition.records.at(number).transaction, visible));
+  }
+  return {};
+}
+
 Status Ledger::Check(GroupId group, const Scan& scan, Instant now) {
   Partition& partition = partitions.at(group);
   CHRONIK_RETURN_IF_ERROR(CheckStart(partition, scan, now));
@@ -130,7 +149,7 @@ Status Ledger::Check(GroupId group, const Scan& scan, Instant now) {
     if (OutcomeOf(record) == Outcome::kCommitted) return Wrong(partition, offset, "an acknowledged record is lost");
     transactions[record.transaction] = Outcome::kNotCommitted;
   }
-  return {};
+  return scan.archive_end ? CheckRestored(partition, scan) : Status();
 }
 
 std::set<Offset> Ledger::Resurrected(GroupId group, const Scan& scan) const {

@@ -96,9 +96,12 @@ class Ledger {
   // their way.
   Status CheckQueue(GroupId group, const Scan& done, const std::set<std::string>* letters) const;
   Status Decide(uint64_t transaction, Outcome outcome);
+  // Notes whether a restored cluster shows one part of a transaction. It must show all parts or none.
+  Status NoteRestored(uint64_t transaction, bool visible);
 
   std::map<GroupId, Partition> partitions;  // of the topics that live
   std::map<uint64_t, Outcome> transactions;
+  std::map<uint64_t, bool> restored_transactions;  // whether they are visible after the latest restore
   int64_t acked_group_offset = -1;
   bool has_queues = false;
 
@@ -108,6 +111,7 @@ class Ledger {
   bool IsOld(const Record& record, Instant now) const;
   bool IsDue(const Partition& partition, Offset offset, Offset start, Instant now) const;
   Status CheckStart(const Partition& partition, const Scan& scan, Instant now) const;
+  Status CheckRestored(const Partition& partition, const Scan& scan);
   Status CheckStep(const Partition& partition, const Scan& scan) const;
 
   Circumstances circumstances_;

@@ -109,6 +109,7 @@ void Restore(World& world, Traffic& traffic) {
   world.other_bucket = world.bucket;
   traffic.Finish();
 
+  world.ledger.restored_transactions.clear();
   Client& restored = world.AddCluster(1, world.other_bucket);
   restored.cluster().BeforeStart([&](log::LogStore& store, Executor& lane, model::Life& life) {
     const Status status = RestoreInto(world, store, lane, life);
@@ -127,6 +128,7 @@ void Restore(World& world, Traffic& traffic) {
     if (offset < 0 || offset > AwaitHighWatermark(restored, world.Partitions().front()).value)
       throw Violated{"the restored group has offset " + std::to_string(offset)};
   }
+  if (world.Has(Feature::kGroups)) AuditRestoredOffsets(world, restored);
   AuditRestoredQueues(world, restored);
   AuditRestoredLink(world, restored);
   restored.cluster().Stop();
