@@ -3,7 +3,7 @@
 add_subdirectory(restore)
 chronik_library(chronik_undelete
   SOURCES backup_search.cc coordinator_agent.cc freezer.cc group_offset.cc leader_agent.cc messages.cc offset_lowering.cc
-          partition_refill.cc plan.cc refill_entries.cc restore_supervisor.cc service.cc
+          partition_refill.cc plan.cc refill_entries.cc restore_supervisor.cc service.cc flusher.cc stop_flush.cc
   PUBLIC chronik_broker
   PRIVATE chronik_security)
 add_subdirectory(node)

@@ -47,10 +47,12 @@ metadata::TopicPtr AddresseeOf(const Order& order, const metadata::MetadataImage
   return order.concerns_groups() ? image.FindTopic(coordinator::kOffsetsTopic) : image.FindTopic(order.topic);
 }
 
+bool SurveysAll(const Order& order) { return order.kind == Order::Kind::kReport && order.topic.IsZero(); }
+
 // The nodes that may lead a partition which the order concerns. This node may not have heard of the latest election.
 std::set<NodeId> ReceiversOf(const Order& order, const metadata::MetadataImage& image) {
   std::set<NodeId> nodes;
-  if (order.kind == Order::Kind::kFlush) {
+  if (order.kind == Order::Kind::kFlush || SurveysAll(order)) {
     for (const metadata::Broker& broker : image.Brokers()) nodes.insert(broker.id);
   } else if (const metadata::TopicPtr topic = AddresseeOf(order, image)) {
     for (const metadata::Partition& partition : topic->partitions) {
@@ -81,6 +83,19 @@ Reports FlushAll(const partition::ShardState& shard, const metadata::MetadataIma
   return reports;
 }
 
+Reports DescribeReplicas(const partition::ShardState& shard, bool only_leaders) {
+  Reports reports;
+  for (const auto& [group, partition] : shard.partitions) {
+    if (only_leaders && FindLeader(shard, group) == nullptr) continue;
+    const archive::Manifest& manifest = partition->archive().manifest();
+    const Offset end = partition->replica().high_watermark();
+    reports.by_group[group] = {{manifest.start, manifest.end.offset},
+                               end,
+                               end <= std::max(manifest.end.offset, partition->context().log_start_offset())};
+  }
+  return reports;
+}
+
 // A coordinator acknowledges a commit before it writes the markers, so an open transaction may be a committed one.
 Report ArchiveFrozen(partition::Partition& leader, uint64_t attempt) {
   partition::PartitionContext& context = leader.context();
@@ -96,7 +111,8 @@ Report ArchiveFrozen(partition::Partition& leader, uint64_t attempt) {
     report.archived.complete = false;
     report.problem = "its replicas have not stored the freeze";
   }
-  report.has_only_copy = leader.replica().high_watermark() > std::max(report.archived.end, context.log_start_offset());
+  // A chunk counts only once the sink has the manifest that names it.
+  report.has_only_copy = !report.done && leader.replica().high_watermark() > context.log_start_offset();
   for (const archive::Chunk& chunk : leader.archive().manifest().chunks) {
     report.archived.bytes += chunk.log_bytes;
     if (!chunk.origin.empty()) report.origin = chunk.origin;
@@ -154,6 +170,14 @@ void LeaderAgent::AskLeaders(const Order& order, Callback<Reports> done) {
   });
 }
 
+void LeaderAgent::AskReplicas(Callback<Reports> done) {
+  GatherAll<Reports>(context_.shards.size(), Joining(std::move(done)), [&](size_t i, Callback<Reports> slot) {
+    const partition::ShardState& shard = context_.shards.at(ShardId(i));
+    CallOn(shard.executor, context_.executor, std::move(slot),
+           [&shard](auto answer) { answer(DescribeReplicas(shard, false)); });
+  });
+}
+
 void LeaderAgent::AskCoordinators(const Order& order, Callback<Result<GroupOffsets>> done) {
   const metadata::TopicPtr topic = context_.state().image->FindTopic(coordinator::kOffsetsTopic);
   if (!topic) return done(GroupOffsets());
@@ -196,6 +220,7 @@ void LeaderAgent::AskShards(const Order& order, Callback<Reports> done) {
 Reports LeaderAgent::CarryOut(const Order& order, const partition::ShardState& shard,
                               const metadata::MetadataImage& image) {
   if (order.kind == Order::Kind::kFlush) return FlushAll(shard, image);
+  if (SurveysAll(order)) return DescribeReplicas(shard, true);
   Reports reports;
   const metadata::TopicPtr topic = image.FindTopic(order.topic);
   if (!topic) return reports;

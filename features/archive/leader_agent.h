@@ -22,6 +22,9 @@ class LeaderAgent {
   // Shard 0. The reports lack the partitions whose leaders do not answer.
   void AskLeaders(const Order& order, Callback<Reports> done);
 
+  // Shard 0. Reports on every replica of this node; it is done if its manifest has all committed records.
+  void AskReplicas(Callback<Reports> done);
+
   // Shard 0. For an order about groups; fails unless all coordinators have carried it out.
   void AskCoordinators(const Order& order, Callback<Result<GroupOffsets>> done);
 

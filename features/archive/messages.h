@@ -19,7 +19,7 @@ namespace chronik::undelete {
 // nothing to undo. See freezer.h for the end of a freeze.
 struct Order {
   enum class Kind : uint8_t {
-    kReport,
+    kReport,  // without a topic: the ends of all partitions and their archives
     kFreezeAndArchive,
     kRefill,
     // From cluster version 5 on:

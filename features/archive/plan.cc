@@ -8,7 +8,9 @@
 
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/datacenters.h"
+#include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/link.h"
+#include "kernel/metadata/retention_guard.h"
 #include "kernel/metadata/storage_class.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
@@ -59,25 +61,34 @@ Result<metadata::KeptTopicPtr> FindSource(const metadata::MetadataImage& image, 
   return metadata::AsRestoreSource(*topic);
 }
 
-// Clients cannot delete the records of a read-only topic, so it would have no way past the refusal.
+Result<metadata::TopicPtr> FindDeletable(const metadata::MetadataImage& image, const std::string& name) {
+  const metadata::TopicPtr topic = image.FindTopic(name);
+  if (!topic) return Error{ErrorCode::kUnknownTopic, "there is no topic '" + name + "'"};
+  if (metadata::IsInternalTopic(name))
+    return Error{ErrorCode::kInvalidTopicName, "'" + name + "' is an internal topic"};
+  if (!metadata::MayDeleteTopics(image)) return Error{ErrorCode::kPolicyViolation, "delete.topic.enable is false"};
+  return topic;
+}
+
+// A link goes on writing to its copy, whose last records and open transactions are those of the source.
 Status CheckArchived(const metadata::Topic& topic, const Reports& reports) {
   const metadata::TopicSettings settings = metadata::SettingsOf(topic.configs);
-  if (IsReadOnly(settings.link) || settings.left_behind) return {};
+  const auto refuse = [&topic](const std::string& why) {
+    return Error{ErrorCode::kPolicyViolation, "archive.keep_deleted cannot keep topic '" + topic.name + "', because " +
+                                                  why +
+                                                  "; try again later, or run `chronikctl topic delete --accept-loss`"};
+  };
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
+    const std::string partition = "partition " + std::to_string(i);
+    if (!reports.by_group.contains(topic.partitions[i].group)) return refuse(partition + " has no leader");
+    if (IsReadOnly(settings.link)) continue;
     const Report report = reports.Of(topic.partitions[i].group);
-    if (!report.open_transactions.empty()) {
-      return Error{ErrorCode::kPolicyViolation,
-                   "archive.keep_deleted cannot keep topic '" + topic.name + "', because producer " +
-                       std::to_string(report.open_transactions.begin()->value) +
-                       " has a transaction open in partition " + std::to_string(i) +
-                       " that no coordinator aborts; try again later, or see `chronikctl transaction list`"};
+    if (!report.open_transactions.empty() && !settings.left_behind) {
+      return refuse("producer " + std::to_string(report.open_transactions.begin()->value) +
+                    " has a transaction open in " + partition +
+                    " that no coordinator aborts (see `chronikctl transaction list`)");
     }
-    if (!report.has_only_copy) continue;
-    return Error{ErrorCode::kPolicyViolation,
-                 "archive.keep_deleted cannot keep topic '" + topic.name + "', because the archive lacks partition " +
-                     std::to_string(i) + " from offset " + std::to_string(report.archived.end.value) + " on (" +
-                     report.problem +
-                     "); try again later, or give the records up with `chronikctl topic delete-records` first"};
+    if (report.has_only_copy) return refuse("the archive lacks records of " + partition + " (" + report.problem + ")");
   }
   return {};
 }
@@ -153,6 +164,7 @@ Result<model::NewTopic> PlanRestore(const metadata::MetadataImage& image, const 
     }
     hidden.insert(configs.extract(StartConfig(i)));
   }
+  metadata::PauseRetention(hidden);
   const std::string as = request.as.empty() ? kept.name : request.as;
   if (as == kept.name && !GroupOffsetsIn(kept.configs).empty()) hidden[metadata::kRestoresGroupsConfig] = "true";
   if (request.deleted_records) {

@@ -16,8 +16,9 @@ Result<metadata::KeptTopicPtr> FindKept(const metadata::MetadataImage& image, co
 // With `deleted_records`, it may also be a topic that exists.
 Result<metadata::KeptTopicPtr> FindSource(const metadata::MetadataImage& image, const RestoreRequest& request);
 
-// Refuses a deletion that would lose records permanently, or leave a transaction undecided. Partitions without a leader
-// cannot tell, and do not count.
+// Applies the checks of DeleteTopics.
+Result<metadata::TopicPtr> FindDeletable(const metadata::MetadataImage& image, const std::string& name);
+// Refuses a deletion that may lose records permanently, or leave a transaction undecided.
 Status CheckArchived(const metadata::Topic& topic, const Reports& reports);
 // A transaction that outlived the deletion could commit in other topics, and without its records in the restored one.
 std::set<ProducerId> TransactionsToAbort(const metadata::Topic& topic, const Reports& reports);

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "features/archive/messages.h"
 #include "kernel/metadata/image.h"
 
 namespace chronik::undelete {
@@ -43,6 +44,11 @@ struct Unarchived {
   Offset archived{-1};  // negative without a leader, and for the metadata
   Offset end{-1};
   std::string problem = {};
+};
+
+struct ClusterEnds {
+  metadata::ImagePtr image;
+  Reports leaders;
 };
 
 struct Overview {

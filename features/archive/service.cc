@@ -33,14 +33,35 @@ Service::Service(broker::BrokerNode& node)
   if (context_.settings.archive.keep_deleted == Duration(0)) return;
   controller_.topics().SetDeleter(
       [this](const TopicId& topic, Duration timeout, Callback<Result<metadata::Effect>> done) {
-        const Duration patience = std::max<Duration>(timeout * 2 / 3, kUploadPatienceMin);
-        const Instant now = context_.executor.Now();
-        Deletion deletion{topic, now + patience / 2, now + patience, timeout, std::move(done)};
-        WithCurrentImage([this, deletion = std::move(deletion)](const Result<metadata::ImagePtr>& image) mutable {
+        WithCurrentImage([this, deletion = NewDeletion(topic, timeout, std::move(done))](
+                             const Result<metadata::ImagePtr>& image) mutable {
           if (!image.ok()) return deletion.done(image.error());
           Delete(std::move(deletion));
         });
       });
+}
+
+Service::Deletion Service::NewDeletion(const TopicId& topic, Duration timeout,
+                                       Callback<Result<metadata::Effect>> done) const {
+  const Duration patience = std::max<Duration>(timeout * 2 / 3, kUploadPatienceMin);
+  const Instant now = context_.executor.Now();
+  return {topic, now + patience / 2, now + patience, timeout, std::move(done)};
+}
+
+void Service::DeleteAcceptingLoss(std::string name, std::string principal, Callback<Status> done) {
+  WithCurrentImage([this, name = std::move(name), principal = std::move(principal),
+                    done = std::move(done)](const Result<metadata::ImagePtr>& image) mutable {
+    const auto topic = image.ok() ? FindDeletable(**image, name) : image.error();
+    if (!topic.ok()) return done(topic.error());
+    const Status allowed = context_.topic_rules.Check(**image, principal, topic->get(), std::nullopt);
+    if (!allowed.ok()) return done(allowed);
+    auto report = [done = std::move(done)](const Result<metadata::Effect>& effect) mutable { done(StatusOf(effect)); };
+    if (context_.settings.archive.keep_deleted == Duration(0))
+      return controller_.metadata().Propose(metadata::DeleteTopic{(*topic)->id}, kRequestTimeout, std::move(report));
+    Deletion deletion = NewDeletion((*topic)->id, kRequestTimeout, std::move(report));
+    deletion.accepts_loss = true;
+    Delete(std::move(deletion));
+  });
 }
 
 void Service::WithCurrentImage(Callback<Result<metadata::ImagePtr>> work) {
@@ -101,7 +122,8 @@ void Service::OnArchived(Deletion deletion, const metadata::TopicPtr& topic, con
     return Retry(std::move(deletion));
   }
   if (!keeps_all) return DeleteAndKeep(std::move(deletion), *topic, reports);
-  if (const Status archived = CheckArchived(*topic, reports); !archived.ok()) return deletion.done(archived.error());
+  if (const Status archived = CheckArchived(*topic, reports); !archived.ok() && !deletion.accepts_loss)
+    return deletion.done(archived.error());
   agent_.AskCoordinators({Order::Kind::kListOffsets, topic->id}, [this, topic, reports, deletion = std::move(deletion)](
                                                                      const Result<GroupOffsets>& offsets) mutable {
     NoteOffsets(std::move(deletion), topic, reports, offsets);
@@ -152,21 +174,12 @@ void Service::DeleteAndKeep(Deletion deletion, const metadata::Topic& topic, con
       });
 }
 
-// WithCurrentImage would write to the metadata, so that each call found a change that is not archived.
-void Service::Flush(Callback<Result<std::vector<Unarchived>>> done) {
+void Service::DescribeEnds(Callback<Result<ClusterEnds>> done) {
   if (!context_.serving()) return done(controller::ShuttingDown());
-  if (controller_.archiver() == nullptr)
-    return done(Error{ErrorCode::kInvalidArgument, "this broker has no plugins.snapshot_sink.plugin"});
-  controller_.metadata().ConfirmCurrent([this, done = std::move(done)](const Status& current) mutable {
-    if (!current.ok()) return done(current.error());
-    const metadata::ImagePtr image = context_.state().image;
-    const Status known =
-        metadata::RequireVersion(image->cluster_version(), metadata::kFullBackupVersion, "flushing the archive");
-    if (!known.ok()) return done(known.error());
-    agent_.AskLeaders({Order::Kind::kFlush}, [image, done = std::move(done)](const Reports& reports) mutable {
-      done(FindUnarchived(*image, reports));
-    });
-  });
+  agent_.AskLeaders({Order::Kind::kReport},
+                    [image = context_.state().image, done = std::move(done)](Reports reports) mutable {
+                      done(ClusterEnds{image, std::move(reports)});
+                    });
 }
 
 void Service::Describe(Callback<Result<Overview>> done) {

@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "features/archive/flusher.h"
 #include "features/archive/freezer.h"
 #include "features/archive/leader_agent.h"
 #include "features/archive/offset_lowering.h"
@@ -25,7 +26,7 @@
 namespace chronik::undelete {
 
 // Shard 0 only, but for the events of partitions.
-class Service final : public broker::Service {
+class Service final : public broker::Service, public broker::StopDuty {
  public:
   explicit Service(broker::BrokerNode& node);
 
@@ -40,13 +41,19 @@ class Service final : public broker::Service {
     supervisor_.OnImage(image, effect);
   }
   void Stop() override { supervisor_.Stop(); }
+  void Finish(Step step, Duration timeout, Callback<Status> done) override {
+    flusher_.Finish(step, timeout, std::move(done));
+  }
 
   void Describe(Callback<Result<Overview>> done);
   // The restore has only begun when this calls back. Repeating the request while it runs changes nothing.
   void Restore(RestoreRequest request, Callback<Result<metadata::KeptTopicPtr>> done);
   void Purge(Selection topic, Callback<Result<metadata::KeptTopicPtr>> done);
-  // Starts all pending uploads, and tells what the archive lacks so far.
-  void Flush(Callback<Result<std::vector<Unarchived>>> done);
+  // Deletes the topic as DeleteTopics does, but also if the archive lacks some of its records.
+  void DeleteAcceptingLoss(std::string name, std::string principal, Callback<Status> done);
+  void Flush(Callback<Result<std::vector<Unarchived>>> done) { flusher_.Flush(std::move(done)); }
+  // Asks all leaders how far their logs and their uploads go.
+  void DescribeEnds(Callback<Result<ClusterEnds>> done);
 
  private:
   struct Deletion {
@@ -56,8 +63,10 @@ class Service final : public broker::Service {
     Duration timeout;
     Callback<Result<metadata::Effect>> done;
     std::optional<uint64_t> attempt = {};  // from the first order on
+    bool accepts_loss = false;
   };
 
+  Deletion NewDeletion(const TopicId& topic, Duration timeout, Callback<Result<metadata::Effect>> done) const;
   void Delete(Deletion deletion);
   void Retry(Deletion deletion);
   void OnArchived(Deletion deletion, const metadata::TopicPtr& topic, const Reports& reports);
@@ -75,6 +84,7 @@ class Service final : public broker::Service {
   LeaderAgent agent_;
   OffsetLowering lowering_{context_, agent_};
   RestoreSupervisor supervisor_{controller_, agent_};
+  Flusher flusher_{controller_, agent_};
 };
 
 }  // namespace chronik::undelete

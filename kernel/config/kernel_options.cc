@@ -197,7 +197,7 @@ Specs UpkeepOptions() {
        .doc = "The least time between the beginnings of two scrubs of all logs.",
        .scope = Scope::kCopied, .fills = {&model::Settings::scrub_interval}},
       {.section = "broker", .key = "shutdown_timeout", .type = kDuration, .default_text = "30s", .range = "1s..1h",
-       .doc = "How long a stop waits for requests that are being served.",
+       .doc = "How long a stop waits for requests that are being served. The archive's last uploads get half as long.",
        .fills = {&BrokerSettings::shutdown_timeout}},
   };
 }

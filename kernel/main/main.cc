@@ -122,7 +122,7 @@ int Serve(chronik::main::Setup setup, bool prints_address) {
   CHRONIK_LOG(kInfo) << "stopping";
   const bool all_stopped = node.Stop();
   CHRONIK_LOG(kInfo) << "stopped";
-  return end(all_stopped, code);
+  return end(all_stopped, code == 0 && node.stop_is_unfinished() ? kExitTryAgain : code);
 }
 
 // Else the first files that are opened get the numbers of the closed ones, and log lines go there.

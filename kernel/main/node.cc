@@ -458,6 +458,8 @@ int Node::WaitForStop() {
 
 int Node::exit_code() const { return impl_->exit_code.load(); }
 
+bool Node::stop_is_unfinished() const { return impl_->stop_is_unfinished; }
+
 std::string Node::address() const {
   if (impl_->phase != Impl::Phase::kServing) return "";
   return config::HostPort{impl_->broker->settings().host, impl_->broker->settings().port}.ToString();
@@ -467,13 +469,15 @@ void Node::RequestStop() { Impl::Raise(impl_->stop_event); }
 
 bool Node::Stop() {
   Impl& n = *impl_;
-  n.phase.store(Impl::Phase::kStopping);
+  const bool is_orderly = n.phase.exchange(Impl::Phase::kStopping) == Impl::Phase::kServing && n.exit_code == 0;
   n.tasks.Cancel(n.dependency_timer);
   if (n.broker) n.control->Post([&n] { n.ExitIfDisplaced(); });
   n.notifier.Send("STOPPING=1\nSTATUS=Handing over and closing the logs");
   const auto deadline = std::chrono::duration_cast<std::chrono::milliseconds>(n.setup.settings.broker.shutdown_timeout);
+  if (is_orderly) std::ignore = n.AwaitStopDuty(broker::StopDuty::Step::kBeforeHandOver);
   if (n.HandOver() && n.server) n.server->AwaitQuiet(kQuietBeforeStop, kLongestFarewell);
   if (n.server) n.server->Stop(deadline);
+  n.stop_is_unfinished = is_orderly && !n.AwaitStopDuty(broker::StopDuty::Step::kAfterClients).ok();
   if (n.security) n.security->StopChecks();
   n.authenticator.Stop();
   n.WithdrawStatus();

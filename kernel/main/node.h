@@ -23,6 +23,8 @@ class Node {
   int WaitForStop();
   // Of the part that failed for good; 0: none did.
   int exit_code() const;
+  // After Stop: whether it has left work that no other node takes over, such as uploads to the archive.
+  bool stop_is_unfinished() const;
   // Where the clients of the first listener connect; empty unless the node serves.
   std::string address() const;
   void RequestStop();  // async-signal-safe

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The snapshot sink of a node, and the restore from it.
+// The snapshot sink of a node, the last uploads to it, and the restore from it.
 #include <poll.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
@@ -16,6 +16,7 @@ namespace chronik::main {
 namespace {
 
 constexpr uint32_t kShardsPerArchiveWorker = 2;
+constexpr std::chrono::seconds kStopDutyGrace{3};  // for the requests that are in flight at the timeout
 
 // Runs `start` on a thread of low priority, which the threads that it creates inherit. On a busy machine the shards
 // then come first, and the archive catches up later.
@@ -51,6 +52,23 @@ Status Node::Impl::StartSink() {
       archive_workers.push_back(std::make_unique<server::Shard>("archive-" + std::to_string(i)));
     return sink_plugin.Start();
   });
+}
+
+// Both steps together take less than broker.shutdown_timeout, from which supervisors derive their own limits.
+Status Node::Impl::AwaitStopDuty(broker::StopDuty::Step step) {
+  auto* const duty = broker->FindService<broker::StopDuty>();
+  if (duty == nullptr || !sink) return {};
+  const bool is_last = step == broker::StopDuty::Step::kAfterClients;
+  const Duration timeout = setup.settings.broker.shutdown_timeout / (is_last ? 2 : 6);
+  const auto finished = std::make_shared<std::promise<Status>>();
+  std::future<Status> outcome = finished->get_future();
+  shards.front()->Post(
+      [=] { duty->Finish(step, timeout, [finished](const Status& status) { finished->set_value(status); }); });
+  const bool answered = outcome.wait_for(timeout + kStopDutyGrace) == std::future_status::ready;
+  Status status = answered ? outcome.get()
+                           : Error{ErrorCode::kTimedOut, "the archive may not be complete: a shard does not answer"};
+  if (!status.ok() && is_last) CHRONIK_LOG(kError) << status.error().message;
+  return status;
 }
 
 // Logs without a metadata group, in a directory that has never joined a cluster, are those of an interrupted restore.

@@ -24,6 +24,7 @@
 #include "kernel/archive/sink/plugin_sink.h"
 #include "kernel/base/log.h"
 #include "kernel/broker/broker_node.h"
+#include "kernel/broker/stop_duty.h"
 #include "kernel/cluster/discovery.h"
 #include "kernel/host/contract_authenticator.h"
 #include "kernel/host/contract_authorizer.h"
@@ -79,6 +80,7 @@ struct Node::Impl {
   int stop_event = -1;
   int started_event = -1;  // the broker has called back
   std::atomic<int> exit_code{0};
+  bool stop_is_unfinished = false;  // a StopDuty has failed
   enum class Phase { kStarting, kServing, kStopping };
   std::atomic<Phase> phase{Phase::kStarting};
   std::atomic<bool> retired{false};   // decommissioned
@@ -178,6 +180,7 @@ struct Node::Impl {
   Status StartAdmin();
   Result<bool> StartBroker();
   void Retire();
+  Status AwaitStopDuty(broker::StopDuty::Step step);
   bool HandOver();
   void Summary() const;
   void NotifyReady();

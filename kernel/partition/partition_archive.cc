@@ -77,6 +77,7 @@ uint64_t PartitionArchive::pending_bytes() const { return archiver_ ? archiver_-
 Status PartitionArchive::Flush() {
   if (!archiver_) return Error{ErrorCode::kStorage, "its leader does not archive"};
   if (archiver_->Flush()) return {};
+  if (!shard_->access().uploads) return Error{ErrorCode::kStorage, "its leader lacks the lease on the archive"};
   const std::string error = archiver_->condition().error;
   return error.empty() ? Error{ErrorCode::kTimedOut, "its last records are not uploaded"}
                        : Error{ErrorCode::kStorage, error};

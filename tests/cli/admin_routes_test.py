@@ -23,7 +23,7 @@ DESCRIBE, DESCRIBE_CONFIGS, ALTER = "describe", "describe_configs", "alter"
 REPORTS = ["cluster", "cluster/health", "cluster/upgrade", "partitions", "balance", "partitions/{topic}/{partition}/placement",
            "datacenters", "stores", "users", "acls", "archive", "deleted-topics", "broker/safe-to-stop", "groups", "listings",
            "version", "links", "queues", "queues/held", "clients", "connections", "events", "transactions", "validators",
-           "policies", "policies/violations", "metrics", "owners", "cluster/listeners"]
+           "policies", "policies/violations", "metrics", "owners", "cluster/listeners", "archive/ends"]
 CONFIGURATION = ["plugins", "config", "config/dynamic", "config/telemetry"]
 PASSWORD_CHECKS = ["users/salts", "users/compare"]
 COMMANDS = ["cluster/upgrade/finalize", "partitions/{topic}/{partition}/transfer", "partitions/{topic}/{partition}/recover",
@@ -33,7 +33,7 @@ COMMANDS = ["cluster/upgrade/finalize", "partitions/{topic}/{partition}/transfer
             "stores/replace", "stores/purge", "users/create", "users/set-password", "users/delete", "acls/create",
             "acls/delete", "archive/flush", "archive/take-over", "deleted-topics/restore", "deleted-topics/purge",
             "links/check", "links/create", "links/pause", "links/update", "links/resume", "links/promote", "links/delete",
-            "owners/set"]
+            "owners/set", "deleted-topics/accept-loss"]
 ROUTES = {f"/v1/{path}": (method, right)
           for paths, method, right in ((REPORTS, "GET", DESCRIBE), (CONFIGURATION, "GET", DESCRIBE_CONFIGS),
                                        (PASSWORD_CHECKS, "GET", ALTER), (COMMANDS, "POST", ALTER))

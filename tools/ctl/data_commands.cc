@@ -115,12 +115,17 @@ void AddTopics(CLI::App* app, const LinePtr& line) {
   CLI::App* describe = Command(topics, "describe", "Shows a topic's partitions, leaders, replicas, offsets and configs",
                                line, [](Line& l) { return TopicDescribe(l.globals, l.topic); });
   describe->add_option("name", line->topic, "The topic")->required()->type_name("NAME");
-  CLI::App* remove = Command(topics, "delete", "Deletes a topic with all its messages", line,
-                             [](Line& l) { return TopicDelete(l.globals, l.topic, l.if_exists); });
+  const auto accepts_loss = std::make_shared<bool>(false);
+  CLI::App* remove = Command(topics, "delete", "Deletes a topic with all its messages", line, [accepts_loss](Line& l) {
+    return *accepts_loss ? TopicDeleteAcceptingLoss(l.globals, l.topic, l.if_exists)
+                         : TopicDelete(l.globals, l.topic, l.if_exists);
+  });
   remove->add_option("name", line->topic, "The topic")->required()->type_name("NAME");
   create->add_flag("--if-not-exists", line->new_topic.if_not_exists,
                    "Succeeds if the topic exists, whatever its settings");
   remove->add_flag("--if-exists", line->if_exists, "Succeeds if there is no such topic");
+  remove->add_flag("--accept-loss", *accepts_loss,
+                   "Deletes it even if archive.keep_deleted cannot keep all its records");
   AddTopicData(topics, line);
   AddTopicConfigs(topics, line);
 }

@@ -6,11 +6,13 @@
 
 #include "kernel/protocol/generated/create_partitions.h"
 #include "kernel/protocol/generated/delete_topics.h"
+#include "tools/ctl/admin_client.h"
 #include "tools/ctl/kafka.h"
 #include "tools/ctl/kafka_cluster.h"
 #include "tools/ctl/omissions.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/quantities.h"
+#include "tools/ctl/where.h"
 
 namespace chronik::ctl {
 namespace {
@@ -175,14 +177,21 @@ int TopicDelete(const Globals& globals, const std::string& name, bool if_exists)
   // librdkafka's version of the request does not get the reason of a refusal.
   protocol::DeleteTopicsRequest request;
   request.topics.emplace_back().name = name;
-  const auto begun = std::chrono::steady_clock::now();
   request.timeout_ms = globals.timeout_s * 900;
   for (const auto& result : Ask<protocol::DeleteTopicsResponse>(globals, request).responses)
     CheckKafka(result.error_code, "topic '" + name + "'", result.error_message);
-  // The response cannot say that the broker has given up waiting for the archive.
-  if (std::chrono::steady_clock::now() - begun >= std::chrono::milliseconds(request.timeout_ms * 2 / 3))
-    std::cerr << "chronikctl: warning: that took long; if deleted topics are kept, see `chronikctl topic deleted` for "
-                 "missing records\n";
+  Done(globals, name, "deleted");
+  return kOk;
+} catch (const Failure& failure) {
+  if (!if_exists || failure.code != kNotFound) throw;
+  return Unchanged(globals, name, "deleted", " does not exist");
+}
+
+int TopicDeleteAcceptingLoss(Globals globals, const std::string& name, bool if_exists) try {
+  ChooseAdminRoute(globals);
+  Json::Value body;
+  body["name"] = name;
+  PostAdminJson(globals, "/v1/deleted-topics/accept-loss", body);
   Done(globals, name, "deleted");
   return kOk;
 } catch (const Failure& failure) {

@@ -23,5 +23,7 @@ int TopicAddPartitions(const Globals& globals, const NewTopicOptions& options);
 int TopicList(const Globals& globals);
 int TopicDescribe(const Globals& globals, const std::string& name);
 int TopicDelete(const Globals& globals, const std::string& name, bool if_exists);
+// Also if archive.keep_deleted cannot keep all records. DeleteTopics has no such flag, so this takes the admin API.
+int TopicDeleteAcceptingLoss(Globals globals, const std::string& name, bool if_exists);
 
 }  // namespace chronik::ctl

@@ -4,10 +4,12 @@
 #include <chrono>
 #include <iostream>
 #include <memory>
+#include <span>
 #include <string>
 #include <thread>
 #include <utility>
 
+#include "features/archive/ctl/comparison.h"
 #include "features/archive/ctl/deleted_topics.h"
 #include "features/archive/ctl/flush.h"
 #include "features/archive/ctl/offline_sink.h"
@@ -109,10 +111,17 @@ uint64_t ObjectBytes(const archive::Manifest& manifest) {
   return bytes;
 }
 
+Json::Value NewestRecord(std::span<const ArchivedPartition> partitions) {
+  int64_t newest = -1;
+  for (const ArchivedPartition& partition : partitions) {
+    if (!partition.manifest.ok()) continue;
+    for (const archive::Chunk& chunk : partition.manifest->chunks) newest = std::max(newest, chunk.max_timestamp);
+  }
+  return newest >= 0 ? Json::Value(FormatUtc(newest)) : Json::Value();
+}
+
 Json::Value AsJson(const ArchivedPartition& partition) {
   const archive::Manifest& manifest = *partition.manifest;
-  const auto newest = std::ranges::max_element(manifest.chunks, {}, &archive::Chunk::max_timestamp);
-  const bool dated = newest != manifest.chunks.end() && newest->max_timestamp >= 0;
   Json::Value out;
   out["topic"] = partition.topic;
   out["partition"] = Json::UInt64(partition.partition);
@@ -120,7 +129,7 @@ Json::Value AsJson(const ArchivedPartition& partition) {
   out["end_offset"] = Json::Int64(manifest.end.offset.value);
   out["chunks"] = Json::UInt64(manifest.chunks.size());
   out["bytes"] = Json::UInt64(ObjectBytes(manifest));
-  out["newest_record"] = dated ? Json::Value(FormatUtc(newest->max_timestamp)) : Json::Value();
+  out["newest_record"] = NewestRecord({&partition, 1});
   return out;
 }
 
@@ -327,11 +336,17 @@ int ArchiveVerify(const Globals& globals, const ArchiveOptions& options) {
   out["partitions"] = Json::UInt64(partitions.size());
   out["chunks"] = Json::UInt64(chunks);
   out["bytes"] = Json::UInt64(bytes);
+  out["newest_record"] = NewestRecord(partitions);
+  CompareWithCluster(globals, sink.sink(), image->cluster_id(), options.topic, out);
+  if (!globals.json() && !out["pending"].empty())
+    PrintRows(out["pending"], {"TOPIC", "PARTITION", "ARCHIVED", "END"},
+              {"topic", "partition", "archived_offset", "end_offset"});
   if (!globals.json() && !out["problems"].empty())
     PrintRows(out["problems"], {"TOPIC", "PARTITION", "PROBLEM"}, {"topic", "partition", "message"});
   PrintOutcome(globals, out,
                "partitions: " + std::to_string(partitions.size()) + ", chunks: " + std::to_string(chunks) +
-                   ", bytes: " + std::to_string(bytes) + ", problems: " + std::to_string(out["problems"].size()));
+                   ", bytes: " + std::to_string(bytes) + ", problems: " + std::to_string(out["problems"].size()) +
+                   "\n" + DescribeReach(out));
   return out["problems"].empty() ? kOk : kDamaged;
 }
 
@@ -360,11 +375,11 @@ void AddArchive(CLI::App* app, const LinePtr& line) {
       archive, "list",
       "Lists the clusters in the sink of --config, and where a restore would end each partition; needs no broker", line,
       [options](Line& l) { return ArchiveList(l.globals, *options); });
-  CLI::App* verify =
-      LocalCommand(archive, "verify",
-                   "Reads every chunk from the sink of --config and checks it, with progress on standard "
-                   "error; needs no broker; exit code 11 if something is damaged or missing",
-                   line, [options](Line& l) { return ArchiveVerify(l.globals, *options); });
+  CLI::App* verify = LocalCommand(
+      archive, "verify",
+      "Reads every chunk from the sink of --config and checks it, with progress on standard "
+      "error; compares it with the cluster if its broker runs; exit code 11 if something is damaged or missing",
+      line, [options](Line& l) { return ArchiveVerify(l.globals, *options); });
   CLI::App* aside = LocalCommand(archive, "set-aside",
                                  "Lists the chunks in the sink of --config that no partition uses, and that may hold "
                                  "the only copy of records; needs no broker",

@@ -100,17 +100,14 @@ int RestoreDeleted(const Globals& globals, const DeletedTopicOptions& options) {
   if (const Json::Value& incomplete = out["source"]["incomplete"]; !incomplete.empty())
     std::cerr << "chronikctl: warning: the archive may lack the last records of partitions " << Text(incomplete)
               << "\n";
-  if (out["source"]["past_retention"] == true && !options.deleted_records &&
-      !std::as_const(body)["configs"].isMember("retention.ms")) {
-    std::cerr
-        << "chronikctl: warning: all records are older than the topic's retention.ms, so retention deletes them after "
-           "the restore; to keep them, delete the topic and restore it with --topic-config retention.ms=-1\n";
-  }
   if (options.waiting.wait) AwaitRestore(globals, name, options.waiting);
   out["restored"] = options.waiting.wait;
-  return PrintOutcome(
-      globals, out,
-      "topic " + name + (options.waiting.wait ? " restored" : " is being restored; see `chronikctl topic deleted`"));
+  const char* const state = options.waiting.wait ? " restored" : " is being restored; see `chronikctl topic deleted`";
+  const char* const pause = out["source"]["past_retention"] == true && !options.deleted_records
+                                ? "\nits records are older than its former retention.ms, which pauses for at least an "
+                                  "hour; raise it to keep them"
+                                : "";
+  return PrintOutcome(globals, out, "topic " + name + state + pause);
 }
 
 int PurgeDeleted(const Globals& globals, const DeletedTopicOptions& options) {

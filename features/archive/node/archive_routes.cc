@@ -69,6 +69,28 @@ std::string RenderUnarchived(const std::vector<undelete::Unarchived>& all) {
   return Text(out);
 }
 
+std::string RenderEnds(const undelete::ClusterEnds& ends) {
+  Json::Value out;
+  out["cluster_id"] = ends.image->cluster_id();
+  constexpr size_t kRowBytes = 128;
+  JsonRows rows(out, "partitions", ends.image->partition_count() * kRowBytes);
+  ends.image->ForEachTopic([&](const metadata::TopicPtr& topic) {
+    for (size_t i = 0; i < topic->partitions.size(); ++i) {
+      const GroupId group = topic->partitions[i].group;
+      const bool led = ends.leaders.by_group.contains(group);
+      const undelete::Report report = ends.leaders.Of(group);
+      rows.OpenObject();
+      rows.String("topic", topic->name);
+      rows.Integer("partition", static_cast<int64_t>(i));
+      rows.Integer("group", static_cast<int64_t>(group.value));
+      rows.Integer("archived_offset", led ? report.archived.end.value : -1);
+      rows.Integer("end_offset", led ? report.end.value : -1);
+      rows.CloseObject();
+    }
+  });
+  return std::move(rows).Finish();
+}
+
 }  // namespace
 
 Routes ArchiveRoutes(broker::BrokerNode& node, undelete::Service& service) {
@@ -85,8 +107,12 @@ Routes ArchiveRoutes(broker::BrokerNode& node, undelete::Service& service) {
   const auto flush = [&service](const Request&, Responder reply) {
     reply.Run(std::bind_front(&undelete::Service::Flush, &service), RenderUnarchived);
   };
+  const auto ends = [&service](const Request&, Responder reply) {
+    reply.Run(std::bind_front(&undelete::Service::DescribeEnds, &service), RenderEnds);
+  };
   return {
       {"GET", "/v1/archive", Right::kDescribe, describe},
+      {"GET", "/v1/archive/ends", Right::kDescribe, ends},
       {"POST", "/v1/archive/flush", Right::kAlter, flush, {.body = Body::kRefused}},
       {"POST", "/v1/archive/take-over", Right::kAlter, take_over, {.body = Body::kRefused}},
   };

@@ -12,6 +12,7 @@
 
 #include "kernel/admin/errors.h"
 #include "kernel/admin/named_body.h"
+#include "kernel/admin/render.h"
 #include "kernel/base/utc_time.h"
 #include "kernel/metadata/topic_config.h"
 
@@ -105,12 +106,22 @@ void PurgeDeletedTopic(undelete::Service* service, const Request& request, Respo
   reply.Run(std::bind_front(&undelete::Service::Purge, service, topic), RenderTopic);
 }
 
+void DeleteAcceptingLoss(undelete::Service* service, const Request& request, Responder reply) {
+  const auto body = ParseNamedBody(request, {});
+  if (!body.ok()) return reply(BadRequest(body.error().message));
+  // A policy takes an empty principal for the broker itself.
+  const std::string principal = request.principal.empty() ? "User:ANONYMOUS" : request.principal;
+  reply.Run(std::bind_front(&undelete::Service::DeleteAcceptingLoss, service, (*body)["name"].asString(), principal),
+            [] { return RenderFlag("deleted", true); });
+}
+
 }  // namespace
 
 Routes DeletedTopicRoutes(undelete::Service& service) {
   using enum Right;
   return {
       {"GET", "/v1/deleted-topics", kDescribe, std::bind_front(ListDeletedTopics, &service)},
+      {"POST", "/v1/deleted-topics/accept-loss", kAlter, std::bind_front(DeleteAcceptingLoss, &service)},
       {"POST", "/v1/deleted-topics/restore", kAlter, std::bind_front(RestoreDeletedTopic, &service)},
       {"POST", "/v1/deleted-topics/purge", kAlter, std::bind_front(PurgeDeletedTopic, &service)},
   };
