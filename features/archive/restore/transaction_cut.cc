@@ -98,8 +98,9 @@ class CutSearch {
 
   void CutAt(WallTime time) { cut_.time = std::min(cut_.time.value_or(time), time); }
   bool IsDoubtful(const ArchivedMarker& marker) const { return !marker.inherited && marker.time > limits_.whole_until; }
-  void UndoUndecided(const txn::PartitionName& name, const ArchivedMarker& marker) {
-    CutAt(marker.time);
+  // The marker's clock may be behind, but its decision came after `known_until`.
+  void UndoUndecided(const txn::PartitionName& name, const ArchivedMarker& marker, WallTime known_until) {
+    CutAt(std::max(marker.time, known_until + WallTime::duration(1)));
     cut_.undone[name].insert(marker.offset);
   }
 
@@ -114,7 +115,8 @@ class CutSearch {
       for (const auto& [index, offset] : match.decided)
         decided_.push_back({producer.commits[index].decided, &name, offset});
       for (const ArchivedMarker& marker : match.others) {
-        if (IsDoubtful(marker) && FollowsTheLog(producer, marker, commits, match)) UndoUndecided(name, marker);
+        if (IsDoubtful(marker) && FollowsTheLog(producer, marker, commits, match))
+          UndoUndecided(name, marker, producer.commits.empty() ? WallTime() : producer.commits.back().decided);
       }
       // A log has no holes, so only the commits behind the last marker can be missing.
       for (const size_t index : commits) {
@@ -144,7 +146,7 @@ class CutSearch {
       if (!std::ranges::all_of(own, is_new)) return;
     }
     for (const auto& [name, own] : markers) {
-      for (const ArchivedMarker& marker : own) UndoUndecided(name, marker);
+      for (const ArchivedMarker& marker : own) UndoUndecided(name, marker, {});
     }
   }
 
