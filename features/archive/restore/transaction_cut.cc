@@ -80,7 +80,7 @@ class CutSearch {
     for (const auto& [id, markers] : markers_) {
       if (!producers_.contains(id)) ExamineUnknown(markers);
     }
-    if (!cut_.time) return cut_;
+    if (!cut_.time || CHRONIK_MUTANT(restore_keeps_half_a_transaction)) return {};
     for (const Decided& one : decided_) {
       if (one.time >= *cut_.time) cut_.undone[*one.partition].insert(one.offset);
     }
@@ -153,7 +153,6 @@ class CutSearch {
   // Whether the archive of a partition goes beyond a commit whose marker it lacks. The marker has then been deleted,
   // alone or with its topic.
   bool Reaches(const txn::PartitionName& name, const Commit& commit, bool has_earlier_marker) const {
-    if (CHRONIK_MUTANT(restore_keeps_half_a_transaction)) return true;
     const WallTime ended = commit.completed.value_or(commit.decided);
     if (commit.completed && ended <= limits_.whole_until) return true;
     const auto found = tails_.find(name);
