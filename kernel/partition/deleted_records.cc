@@ -9,11 +9,10 @@
 
 namespace chronik::partition {
 
-// A coordinator deletes only records that it has written again. But a restore needs the decisions about transactions
-// for as long as one of their partitions may not be uploaded.
+// A coordinator deletes only records that it has written again. But a restore needs the decisions about transactions,
+// and the offsets from before them, for as long as one of their partitions may not be uploaded.
 Duration DeletedRecordsLifetime(const PartitionContext& partition, const archive::Options& options) {
-  if (partition.topic == "__transaction_state") return 2 * options.max_delay;
-  return metadata::IsInternalTopic(partition.topic) ? Duration(0) : options.keep_deleted;
+  return metadata::IsInternalTopic(partition.topic) ? 2 * options.max_delay : options.keep_deleted;
 }
 
 bool KeepsDeletedRecords(const PartitionContext& partition, const PartitionArchive& archive) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -148,6 +149,18 @@ Result<archive::Backup> Catalog::ReadBackup(const std::string& key) {
   const Result<Bytes> bytes = StartGet(sink_, key, 0, 0).get();
   auto backup = bytes.ok() ? archive::DecodeBackup(*bytes) : bytes.error();
   return backup.ok() ? backup : Naming(key, backup.error());
+}
+
+Result<std::vector<archive::Chunk>> Catalog::WithBackups(const std::string& cluster_id, GroupId group,
+                                                         const archive::Manifest& manifest) {
+  archive::Backup history{manifest.start, manifest.chunks};
+  const std::vector<std::string> keys = BackupsOf(cluster_id, group);
+  for (const std::string& key : std::views::reverse(keys)) {
+    const Result<archive::Backup> backup = ReadBackup(key);
+    if (!backup.ok() && !IsDamage(backup.error())) return backup.error();
+    if (backup.ok()) history.Prepend(*backup);
+  }
+  return std::move(history.chunks);
 }
 
 Status Catalog::CheckListed(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk) {

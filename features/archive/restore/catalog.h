@@ -70,6 +70,10 @@ class Catalog {
   // kNotFound if it has expired since.
   Result<archive::Backup> ReadBackup(const std::string& key);
 
+  // The chunks of `manifest`, behind those of the backups that are left. They may overlap, and expire at any time.
+  Result<std::vector<archive::Chunk>> WithBackups(const std::string& cluster_id, GroupId group,
+                                                  const archive::Manifest& manifest);
+
   // Whether the chunk was listed, with its size.
   Status CheckListed(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk);
   // Checks each block and hands it to `visit`, in order, until that fails.

@@ -30,27 +30,43 @@ Status GroupOffsets::ReplayMarker(const records::BatchView& batch) {
   if (batch.record_count() == 0) return {};
   const auto marker = records::ParseEndMarker(batch);
   if (!marker.ok()) return marker.error();
-  if (const auto ended = in_transaction_.extract(batch.producer_id()); ended && marker->commit) {
-    for (Commit& commit : ended.mapped()) Take(std::move(commit));
+  const auto ended = in_transaction_.extract(batch.producer_id());
+  if (!ended) return {};
+  for (Commit& commit : ended.mapped()) {
+    if (undone_.contains(batch.base_offset())) {
+      last_undone_[commit.record.key] = commit.record;
+    } else if (marker->commit) {
+      Take(std::move(commit));
+    }
   }
   return {};
 }
 
 void GroupOffsets::Take(Commit commit) {
-  Commit& known = committed_[commit.record.key];
-  if (known.position <= commit.position) known = std::move(commit);
+  const groups::OffsetKey key = commit.record.key;
+  Commit& known = committed_.try_emplace(key, Commit{Offset(0), {key, std::nullopt}}).first->second;
+  if (const auto undone = last_undone_.find(key); undone != last_undone_.end() && undone->second == commit.record) {
+    copied_.insert(key);
+  } else if (known.position <= commit.position) {
+    known = std::move(commit);
+    copied_.erase(key);
+  }
 }
 
 std::vector<Bytes> GroupOffsets::Corrections(WallTime now) const {
   std::vector<Bytes> batches;
   for (const auto& [key, commit] : committed_) {
     const auto end = ends_.find({key.topic, key.partition});
-    if (end == ends_.end() || !commit.record.value || commit.record.value->offset <= end->second.value) continue;
-    groups::OffsetRecord lowered = commit.record;
-    lowered.value->offset = end->second.value;
-    lowered.value->leader_epoch = -1;
-    const groups::EncodedRecord encoded = groups::EncodeRecord(lowered);
-    batches.push_back(records::BatchBuilder().Add(now, AsBytes(encoded.key), AsBytes(*encoded.value)).Build());
+    const bool beyond = end != ends_.end() && commit.record.value && commit.record.value->offset > end->second.value;
+    if (!beyond && !copied_.contains(key)) continue;
+    groups::OffsetRecord record = commit.record;
+    if (beyond) {
+      record.value->offset = end->second.value;
+      record.value->leader_epoch = -1;
+    }
+    const groups::EncodedRecord encoded = groups::EncodeRecord(record);
+    const auto value = encoded.value ? std::optional(AsBytes(*encoded.value)) : std::nullopt;
+    batches.push_back(records::BatchBuilder().Add(now, AsBytes(encoded.key), value).Build());
   }
   return batches;
 }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the committed offsets that lie beyond the restored end of their partition. A consumer that resumed from one
-// would skip the records that are produced after the restore, or be reset.
+// would skip the records that are produced after the restore, or be reset. Also finds those that a coordinator's
+// snapshot has copied from a transaction which the restore aborts.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,12 +20,13 @@ using PartitionEnds = std::map<std::pair<std::string, int32_t>, Offset>;  // by 
 
 class GroupOffsets {
  public:
-  // `ends` outlives this.
-  explicit GroupOffsets(const PartitionEnds& ends) : ends_(ends) {}
+  // `ends` outlives this. The markers at `undone` count as aborts.
+  explicit GroupOffsets(const PartitionEnds& ends, std::set<Offset> undone = {})
+      : ends_(ends), undone_(std::move(undone)) {}
 
   // Takes the batches of one partition of __consumer_offsets, in order.
   Status Replay(const records::BatchView& batch);
-  // The records that lower the offsets to the ends, one batch each.
+  // The records that take the offsets back, one batch each.
   std::vector<Bytes> Corrections(WallTime now) const;
 
  private:
@@ -36,7 +39,10 @@ class GroupOffsets {
   void Take(Commit commit);
 
   const PartitionEnds& ends_;
+  const std::set<Offset> undone_;
   std::map<groups::OffsetKey, Commit> committed_;
+  std::map<groups::OffsetKey, groups::OffsetRecord> last_undone_;
+  std::set<groups::OffsetKey> copied_;  // the log ends with a copy of the undone record
   std::map<ProducerId, std::vector<Commit>> in_transaction_;
 };
 

@@ -43,7 +43,8 @@ class GroupOffsetsTest : public testing::Test {
   }
 
   const PartitionEnds ends_{{{"t", 0}, Offset(100)}};
-  GroupOffsets offsets_{ends_};
+  static constexpr Offset kUndone{1000};
+  GroupOffsets offsets_{ends_, {kUndone}};
   Offset next_;
 };
 
@@ -67,6 +68,18 @@ TEST_F(GroupOffsetsTest, ATransactionCountsOnceItIsCommittedUnlessALaterCommitOv
   End(1, false);
   End(2, true);
   EXPECT_THAT(LoweredGroups(), testing::ElementsAre("committed"));
+}
+
+TEST_F(GroupOffsetsTest, ASnapshotDoesNotKeepTheOffsetOfAnUndoneTransaction) {
+  Commit("copied", 200);
+  Commit("copied", 50, 1);
+  Commit("overtaken", 200);
+  Commit("overtaken", 50, 1);
+  next_ = kUndone - 1;
+  End(1, true);
+  Commit("copied", 50);
+  Commit("overtaken", 60);
+  EXPECT_THAT(LoweredGroups(), testing::ElementsAre("copied"));
 }
 
 }  // namespace

@@ -28,6 +28,7 @@ class PartitionRestore {
     if (target_.skip_damaged) CHRONIK_RETURN_IF_ERROR(DropDamagedPrefix());
     CHRONIK_RETURN_IF_ERROR(log_.Create(source_.group, LogBegin()));
     state_ = partition::PartitionState(Offset(0), InheritedManifest());
+    CHRONIK_RETURN_IF_ERROR(ReplayDeletedOffsets());
     ExpectChunks();
     for (const archive::Chunk& chunk : manifest_.chunks) CHRONIK_RETURN_IF_ERROR(RestoreChunk(chunk));
     state_.Commit(manifest_.end.offset);
@@ -86,6 +87,31 @@ class PartitionRestore {
     CHRONIK_RETURN_IF_ERROR(source_.catalog.CheckListed(source_.cluster_id, source_.group, chunk));
     if (StaysInSink(chunk) && !chunk.transactional) return {};
     return source_.catalog.ReadChunk(source_.cluster_id, source_.group, chunk, visit);
+  }
+
+  // An aborted transaction may have gone into the coordinator's snapshot. The offsets before it are in the deleted
+  // records.
+  Status ReplayDeletedOffsets() {
+    if (source_.offsets == nullptr || source_.undone.empty()) return {};
+    const auto history = source_.catalog.WithBackups(source_.cluster_id, source_.group, manifest_);
+    if (!history.ok()) return history.error();
+    Offset next(0);
+    const auto replay = [&](const std::vector<log::Entry>& block) -> Status {
+      for (const log::Entry& entry : block) {
+        const raft::EntryMeta& meta = entry.meta;
+        if (meta.kind != raft::EntryKind::kData || meta.base_offset < next || meta.next_offset() > manifest_.start)
+          continue;
+        next = meta.next_offset();
+        const auto batch = records::BatchView::Parse(entry.body);
+        CHRONIK_RETURN_IF_ERROR(batch.ok() ? source_.offsets->Replay(*batch) : batch.error());
+      }
+      return target_.on_progress(0);
+    };
+    for (const archive::Chunk& chunk : *history) {
+      const Status read = chunk.base_offset < manifest_.start ? ReadChunk(chunk, replay) : Status();
+      if (!read.ok() && !IsDamage(read.error())) return read;
+    }
+    return {};
   }
 
   Status RestoreChunk(const archive::Chunk& chunk) {

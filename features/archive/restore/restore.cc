@@ -19,7 +19,6 @@
 namespace chronik::restore {
 namespace {
 
-constexpr std::string_view kOffsetsTopic = "__consumer_offsets";
 constexpr int64_t kProducerIdsSkipped = 1'000'000'000;  // more than can have been given out since the image
 
 metadata::ImagePtr ImageOfOneNode(const metadata::MetadataImage& source, const RestoreTarget& target) {
@@ -71,8 +70,9 @@ Status RestoreTopic(Catalog& catalog, const metadata::MetadataImage& archived, c
   const bool has_segments = archived.cluster_version() >= metadata::kSegmentsVersion;
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
     const PartitionId partition(static_cast<int32_t>(i));
-    GroupOffsets offsets(ends);
-    const auto undone = cut.undone.find({topic.name, partition.value});
+    const auto found = cut.undone.find({topic.name, partition.value});
+    const std::set<Offset> undone = found != cut.undone.end() ? found->second : std::set<Offset>();
+    GroupOffsets offsets(ends, undone);
     const PartitionSource source{catalog,
                                  archived.cluster_id(),
                                  topic.partitions[i].group,
@@ -80,7 +80,7 @@ Status RestoreTopic(Catalog& catalog, const metadata::MetadataImage& archived, c
                                  topic.name == kOffsetsTopic ? &offsets : nullptr,
                                  settings.link,
                                  has_segments ? &settings : nullptr,
-                                 undone != cut.undone.end() ? undone->second : std::set<Offset>()};
+                                 undone};
     auto restored = RestorePartition(source, target);
     if (!restored.ok()) {
       const char* const hint = IsDamage(restored.error()) ? "; --restore-skip-damaged restores what follows" : "";

@@ -18,6 +18,7 @@
 
 namespace chronik::restore {
 
+inline constexpr std::string_view kOffsetsTopic = "__consumer_offsets";
 // It is not restored, because its producer epochs may be older than those in the partitions. The restore has ended all
 // transactions, and their producers get new ids.
 inline constexpr std::string_view kTransactionsTopic = "__transaction_state";

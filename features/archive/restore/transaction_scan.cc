@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <ranges>
 #include <string>
 #include <utility>
 #include <vector>
@@ -36,7 +35,7 @@ class TransactionScan {
     if (!flushed.ok()) return flushed.error();
     const CutLimits limits{
         std::max(*flushed, cut_.newest_record() - kLagsExamined * target_.upload_lag),
-        catalog_.LastWritten(archive::MetadataPrefix(source_.cluster_id()) + "image-").value_or(WallTime()),
+        catalog_.LastWritten(archive::MetadataPrefix(source_.cluster_id()) + "image-").value_or(WallTime::max()),
         target_.upload_lag};
     std::vector<metadata::TopicPtr> topics;
     source_.ForEachTopic([&](const metadata::TopicPtr& topic) {
@@ -63,22 +62,17 @@ class TransactionScan {
     });
   }
 
-  // The backups have the records from before the coordinator's latest snapshots. They may expire at any time.
+  // The backups have the records from before the coordinator's latest snapshots.
   Status ReadCoordinator(PartitionId coordinator, GroupId group) {
     const auto manifest = catalog_.ReadManifest(source_.cluster_id(), group);
     // The first manifest follows the first chunk. Until then, the partition's producers count as unknown.
     if (!manifest.ok() && manifest.error().code == ErrorCode::kNotFound) return {};
     if (!manifest.ok()) return target_.skip_damaged && IsDamage(manifest.error()) ? Status() : manifest.error();
-    archive::Backup history{manifest->start, manifest->chunks};
-    const std::vector<std::string> backups = catalog_.BackupsOf(source_.cluster_id(), group);
-    for (auto key = backups.rbegin(); key != backups.rend(); ++key) {
-      const Result<archive::Backup> backup = catalog_.ReadBackup(*key);
-      if (!backup.ok() && !IsDamage(backup.error())) return backup.error();
-      if (backup.ok()) history.Prepend(*backup);
-    }
-    for (const archive::Chunk& chunk : history.chunks) catalog_.Expect(source_.cluster_id(), group, chunk);
+    const auto history = catalog_.WithBackups(source_.cluster_id(), group, *manifest);
+    if (!history.ok()) return history.error();
+    for (const archive::Chunk& chunk : *history) catalog_.Expect(source_.cluster_id(), group, chunk);
     LogIndex read_until;  // the chunks of backups may overlap
-    for (const archive::Chunk& chunk : history.chunks) {
+    for (const archive::Chunk& chunk : *history) {
       const Status read = ForEachEntry(group, chunk, [&](const log::Entry& entry) {
         if (entry.meta.index <= read_until) return Status();
         read_until = entry.meta.index;
@@ -115,8 +109,11 @@ class TransactionScan {
         .from_first_offset = manifest->start == Offset(0) && link.phase == metadata::LinkPhase::kNone,
         .all_deleted = manifest->start > Offset(0) && manifest->start >= manifest->end.offset,
         .written = catalog_.LastWritten(archive::PartitionPrefix(source_.cluster_id(), group) + "manifest-")};
+    const auto history =
+        topic.name == kOffsetsTopic ? catalog_.WithBackups(source_.cluster_id(), group, *manifest) : manifest->chunks;
+    if (!history.ok()) return history.error();
     std::vector<archive::Chunk> recent;
-    for (const archive::Chunk& chunk : manifest->chunks) {
+    for (const archive::Chunk& chunk : *history) {
       const WallTime newest{std::chrono::milliseconds(chunk.max_timestamp)};
       tail.newest_record = std::max(tail.newest_record, newest);
       if (chunk.transactional && newest < from) tail.from_first_offset = false;
@@ -145,6 +142,7 @@ class TransactionScan {
   static Status AddMarker(const log::Entry& entry, bool inherited, ArchivedTail& tail) {
     const auto batch = records::BatchView::Parse(entry.body);
     if (!batch.ok() || !batch->is_control() || batch->record_count() == 0) return StatusOf(batch);
+    if (!tail.markers.empty() && entry.meta.base_offset <= tail.markers.back().offset) return {};
     const auto marker = records::ParseEndMarker(*batch);
     if (!marker.ok()) return marker.error();
     tail.markers.push_back({entry.meta.base_offset, batch->producer_id(), batch->producer_epoch(), marker->commit,

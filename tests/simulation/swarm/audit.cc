@@ -158,9 +158,11 @@ int64_t CommittedOffset(Client& client, const std::string& group, const std::str
 
 // Each transaction commits its own number as the offset.
 void AuditRestoredOffsets(World& world, Client& restored) {
-  const std::string number = FetchCommit(restored, kTransactionalId, kPlainTopic).metadata;
-  const uint64_t newest = number.empty() ? 0 : std::stoull(number);
+  const groups::OffsetFetchReply::Partition commit = FetchCommit(restored, kTransactionalId, kPlainTopic);
+  const uint64_t newest = commit.metadata.empty() ? 0 : std::stoull(commit.metadata);
   for (const auto& [transaction, outcome] : world.ledger.transactions) {
+    // A recovery that lowers an offset commits it again, outside of its transaction.
+    if (transaction == newest && std::cmp_less(commit.offset, newest)) continue;
     if (transaction >= newest) world.Expect(world.ledger.NoteRestored(transaction, transaction == newest));
   }
 }
