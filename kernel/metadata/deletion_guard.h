@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The configs that keep clients from deleting topics and records. Retention and compaction ignore them.
+// The configs that keep clients from deleting topics and records. For retention, see retention_guard.h.
 #pragma once
 
 #include <string>

@@ -189,6 +189,13 @@ TEST(FollowConfigs, CopiesADefaultThatDiffersHere) {
             (metadata::ConfigMap{{"message.timestamp.after.max.ms", "9223372036854775807"}}));
 }
 
+TEST(FollowConfigs, LeavesThePolicyOfAProtectedCopy) {
+  std::vector<std::string> notes;
+  const Catalog::Topic source{"id", 1, {{"cleanup.policy", {"compact"}}}};
+  EXPECT_EQ(FollowConfigs("t", source, {{"deletion.protection", "true"}}, {}, notes).set, metadata::ConfigMap());
+  EXPECT_EQ(notes.size(), 1U);
+}
+
 TEST_F(PlannerTest, ABadTopicHoldsUpNoOther) {
   source.topics["never-created"] = {"new", 1};
   source.unread_topics = {"forbidden"};
