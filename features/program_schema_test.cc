@@ -105,6 +105,7 @@ std::vector<OptionSpec> VendorsOptions(const std::string& kind) {
 TEST(ProgramSchema, TheDigestsOfSharedSettingsStayAsReleased) {
   Inputs inputs;
   inputs.files.push_back({"c.toml", R"(
+cluster.raise_two_replicas = false
 plugins.snapshot_sink.plugin = "vendor"
 plugins.topic_policy.plugin = "vendor"
 plugins.client_metrics.plugin = "vendor"

@@ -284,7 +284,7 @@ Specs ClusterOptions() {
        .doc = "Replicas of a new partition, unless its creator says otherwise; 1 where `cluster.enabled` is false.",
        .scope = Scope::kCluster, .kafka_names = {"default.replication.factor"},
        .fills = {&model::Settings::default_replication_factor}, .only_in_cluster = true},
-      {.section = "cluster", .key = "raise_two_replicas", .type = kBool, .default_text = "false", .range = "",
+      {.section = "cluster", .key = "raise_two_replicas", .type = kBool, .default_text = "true", .range = "",
        .doc = "Gives three replicas to a new topic that asks for two, if three nodes can hold it. Two replicas tolerate no "
               "failure, because a partition needs a majority. Replicas that a request names stay as they are.",
        .scope = Scope::kCluster, .fills = {&model::Settings::raise_two_replicas}, .only_in_cluster = true},

@@ -21,7 +21,6 @@ from chronik_process import free_ports, wait_until
 from cluster_nodes import Cluster, ClusterTest, read_all
 
 CONFIG = interop_test.GROUPS + '[transactions]\nstate_topic_partitions = 5\ntimeout_check_interval = "200ms"\n'
-RAISED = "raise_two_replicas = true\n" + CONFIG
 PARTITIONS = 3
 PATIENCE_S = 60
 
@@ -79,7 +78,6 @@ class JavaApplication(ClusterTest):
 
 
 class Streams(JavaApplication):
-    config = RAISED
 
     def test_an_instance_that_declares_two_replicas_starts_again_on_the_three_that_it_got(self):
         self.cluster.create("words", PARTITIONS), self.cluster.create("counts", PARTITIONS)
@@ -110,7 +108,6 @@ class Streams(JavaApplication):
 
 class Connect(JavaApplication):
     """A distributed worker with Kafka's file source, exactly once, and its file sink. It declares two replicas."""
-    config = RAISED
     jars = f"{interop_test.PEERS}/java/connect/*"
 
     def start_worker(self):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Goal: with cluster.raise_two_replicas, a topic that asks for two replicas tolerates a stopped node.
+"""Goal: a topic that asks for two replicas tolerates a stopped node.
 
 Method: each way to ask for a replication factor, on clusters of real nodes.
 """
@@ -14,12 +14,11 @@ from cluster_nodes import Cluster, ClusterTest, SteadyCluster, await_healthy
 from differential.wire import Connection
 from single_requests import create, new_topic
 
-RAISED = "raise_two_replicas = true\n"
 PARTITIONS = 6
 
 
 class TwoReplicasTest(ClusterTest):
-    def start(self, size: int, more: str) -> None:
+    def start(self, size: int, more: str = "") -> None:
         self.cluster: Cluster = self.enterContext(SteadyCluster(size, more))
         await_healthy(self.cluster.nodes.values())
         self.node = self.cluster.nodes[1]
@@ -41,7 +40,7 @@ class TwoReplicasTest(ClusterTest):
 
 class Raised(TwoReplicasTest):
     def test_every_partition_takes_writes_while_a_node_is_stopped(self) -> None:
-        self.start(3, RAISED)
+        self.start(3)
         self.assertEqual(self.create(new_topic("before", {"min.insync.replicas": "2"}, PARTITIONS, replicas=2)), 3)
         self.await_in_sync(self.cluster, "before", 1, [1, 2, 3])
         await_healthy(self.cluster.nodes.values())
@@ -58,7 +57,7 @@ class Raised(TwoReplicasTest):
         self.assertEqual(outcomes, dict.fromkeys(range(PARTITIONS)))
 
     def test_each_way_to_ask_for_two_gives_three(self) -> None:
-        self.start(3, RAISED + "replication_factor = 2\n")
+        self.start(3, "replication_factor = 2\n")
         self.assertEqual(self.create(new_topic("default", replicas=-1)), 3)
         self.await_three_replicas("automatic")
         self.run_ctl(self.node, "topic", "add-partitions", "default", "--partitions", 2)
@@ -80,12 +79,12 @@ class Raised(TwoReplicasTest):
 
 
 class NotRaised(TwoReplicasTest):
-    def test_by_default(self) -> None:
-        self.start(3, "")
+    def test_if_that_is_turned_off(self) -> None:
+        self.start(3, "raise_two_replicas = false\n")
         self.assertEqual(self.create(new_topic("t", replicas=2)), 2)
 
     def test_on_two_nodes(self) -> None:
-        self.start(2, RAISED)
+        self.start(2)
         self.assertEqual(self.create(new_topic("t", replicas=2)), 2)
 
 

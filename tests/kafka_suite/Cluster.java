@@ -247,6 +247,8 @@ final class Cluster {
           + Math.max(config.getInt("default.replication.factor"), config.getInt("min.insync.replicas")));
       if (nodes.size() > 1) {
         lines.add("cluster.enabled = true");
+        // Kafka's tests compare the replicas with those that they have asked for.
+        lines.add("cluster.raise_two_replicas = false");
         lines.add("cluster.peers.nodes = " + nodes.values().stream().map(Node::peer).toList());
       }
       lines.add("broker.listeners = "

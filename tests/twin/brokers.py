@@ -165,6 +165,7 @@ class ChronikBrokers(Brokers):
             config += CHRONIK_SECURITY.format(self.secure_address)
             self.nodes = {1: self.enter_context(Chronikd(config=config, data_dir=self.directory("chronik-")))}
         else:
+            config = "raise_two_replicas = false\n" + config  # the stories compare placements
             self.nodes = self.enter_context(BalancedCluster(self.size, config + '[balancer]\ndelay = "2s"\n')).nodes
         self.addresses = {number: node.address for number, node in self.nodes.items()}
         self.callback(self.check_running)

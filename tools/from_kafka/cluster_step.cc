@@ -92,8 +92,6 @@ void TranslateReplication(Draft& draft, size_t nodes) {
   const int64_t replicas = std::max(wanted, in_sync);
   draft.values["cluster.min_insync_replicas"] = in_sync;
   draft.values["cluster.replication_factor"] = replicas;
-  // Two replicas tolerate a failure in Kafka, so applications that ask for two rely on that.
-  if (nodes >= 3) draft.values["cluster.raise_two_replicas"] = true;
   const Setting* const cause =
       draft.settings.Find(replicas > wanted ? "min.insync.replicas" : "default.replication.factor");
   if (replicas == 1) return;

@@ -89,7 +89,7 @@ std::string InitialConfig(const std::vector<config::Peer>& nodes, const config::
   std::string text = "# Written by `chronikctl cluster init`. See chronik.toml(5).\n";
   text += "[broker]\ndata_dir = " + QuoteToml(kPackagedDataFolder) + "\n";
   text += SecureListenerLine(node) + OtherPortLines(node);
-  text += "\n[cluster]\nenabled = true\nnode_id = " + std::to_string(node.id) + "\nraise_two_replicas = true\n";
+  text += "\n[cluster]\nenabled = true\nnode_id = " + std::to_string(node.id) + "\n";
   text += "\n[cluster.peers]\nnodes = " + config::FormatPeers(nodes) + "\n";
   text += "\n[plugins.transport]\ntls = \"required\"\n";
   text += "secret_file = " + QuoteToml(InstalledPath(kClusterSecretName)) + "\n";
