@@ -291,9 +291,9 @@ Specs ClusterOptions() {
       {.section = "cluster", .key = "join_timeout", .type = kDuration, .default_text = "5m", .range = "1s..24h",
        .doc = "How long a starting node waits for a majority of [cluster.peers] before it gives up.",
        .fills = {&model::Settings::join_timeout}, .only_in_cluster = true},
-      {.section = "cluster", .key = "bootstrap_grace", .type = kDuration, .default_text = "30s", .range = "0s..24h",
+      {.section = "cluster", .key = "bootstrap_grace", .type = kDuration, .default_text = "24h", .range = "0s..24h",
        .doc = "How long a majority of empty nodes waits for the rest of [cluster.peers] before it founds a cluster. A "
-              "missing node may hold an existing one. It ends with `join_timeout` at the latest.",
+              "missing node may hold an existing one, so the default outlasts `join_timeout`: founding needs all nodes.",
        .fills = {&model::Settings::bootstrap_grace}, .only_in_cluster = true},
       {.section = "cluster", .key = "restart_check", .type = kEnum, .default_text = "stamps", .range = "",
        .choices = {"stamps", "strict"},

@@ -113,8 +113,9 @@ void Bootstrap::MaybeFound(Instant now, Output& output) {
   }
   const size_t agreeing = life.cofounders.size() + 1;
   if (founders.empty() || agreeing <= founders.size() / 2) return;
-  if (!grace_end_) grace_end_ = std::min(now + options_.grace, started_ + options_.timeout);
-  if (agreeing < founders.size() && now < *grace_end_ && !CHRONIK_MUTANT(majority_founds_at_once)) return;
+  if (!grace_end_ && now + options_.grace <= started_ + options_.timeout) grace_end_ = now + options_.grace;
+  const bool grace_is_over = (grace_end_ && now >= *grace_end_) || CHRONIK_MUTANT(majority_founds_at_once);
+  if (agreeing < founders.size() && !grace_is_over) return;
   output.campaign = life.cofounders.empty() || options_.self < life.cofounders.begin()->first;
   output.decided = std::move(life);
 }

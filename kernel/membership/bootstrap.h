@@ -3,8 +3,8 @@
 //
 // The node asks every connected peer. If one belongs to a cluster, that cluster registers the node with a new
 // generation, which no earlier quorum includes. If all are empty too and have the same list of founders, the node
-// becomes an initial voter with generation 0: at once if every founder agrees, and after a grace period if only a
-// majority does. A missing founder may hold a cluster's data, and the grace period gives it time to start.
+// becomes an initial voter with generation 0: at once if every founder agrees. A missing founder may hold a cluster's
+// data, so a majority founds without it only after a grace period, which by default outlasts the timeout.
 //
 // The driver must store the decision durably before the node votes or acknowledges an entry.
 #pragma once
@@ -32,7 +32,7 @@ class Bootstrap {
     std::vector<NodeId> founders;  // ascending; empty until discovery names them
     bool standalone = false;       // the node has no transport, and so no peers
     Duration grace{};
-    Duration timeout{};  // also ends the grace period
+    Duration timeout{};
   };
 
   struct Tick {};
@@ -70,7 +70,7 @@ class Bootstrap {
   void Step(const Input& input, Instant now, Output& output);
   // The peers' latest objections, each as "; node N: reason".
   std::string Objections() const;
-  // When a majority has agreed: until when the other founders are waited for.
+  // When a majority has agreed: until when the other founders are waited for. Empty if the timeout comes first.
   std::optional<Instant> grace_end() const { return grace_end_; }
 
  private:

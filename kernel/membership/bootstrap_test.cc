@@ -10,6 +10,7 @@
 
 #include "kernel/membership/admission.h"
 #include "kernel/membership/bootstrap.h"
+#include "kernel/model/settings.h"
 
 namespace chronik::membership {
 namespace {
@@ -149,11 +150,18 @@ std::optional<Duration> FoundsAfter(Bootstrap& bootstrap, Duration second_comes)
   return std::nullopt;
 }
 
-TEST(BootstrapTest, TheGracePeriodBeginsWithTheMajorityAndEndsWithTheTimeout) {
+TEST(BootstrapTest, TheGracePeriodBeginsWithTheMajorityAndIsNotShortenedByTheTimeout) {
   Bootstrap patient(OptionsOf(NodeId(1), kThree), Instant());
   EXPECT_EQ(FoundsAfter(patient, seconds(100)), seconds(100) + kGrace);
   Bootstrap hurried(OptionsOf(NodeId(1), kThree, seconds(12)), Instant());
-  EXPECT_EQ(FoundsAfter(hurried, seconds(1)), seconds(12));
+  EXPECT_EQ(FoundsAfter(hurried, seconds(1)), std::nullopt);
+}
+
+TEST(BootstrapTest, AMajorityFoundsNothingByDefault) {
+  Bootstrap::Options options = OptionsOf(NodeId(1), kThree);
+  options.grace = model::Settings().bootstrap_grace;
+  Bootstrap bootstrap(options, Instant());
+  EXPECT_EQ(FoundsAfter(bootstrap, seconds(1)), std::nullopt);
 }
 
 TEST(BootstrapTest, APeerThatHasShownAClusterPreventsFoundingWhileItIsAway) {

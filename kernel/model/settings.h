@@ -86,15 +86,16 @@ struct Settings {
   // Who may found the cluster, this node included, ascending; one that is founded already is joined. Empty: this node
   // alone, no cluster, unless discovery finds the others.
   std::vector<NodeId> founders;
-  bool by_discovery = false;                         // a node of a cluster, whose founders are not listed here, but
-  uint32_t founders_to_discover = 0;                 // the first fresh report with so many; 0: it only joins
-  std::string log_dir;                               // as clients are shown it
-  std::function<DiskSpace()> disk_space;             // of log_dir, from any thread, at once; empty: not known
-  std::string rpc_address;                           // where other nodes reach this one
-  std::map<NodeId, std::string> peer_addresses;      // where it looks for them until it hears better
-  bool strict_restart = false;                       // after a start, every replica waits for its raft::Floor
-  std::chrono::milliseconds bootstrap_grace{30000};  // that a majority of empty founders waits for the others
-  std::chrono::milliseconds join_timeout{300000};    // for a majority of the founders to be there
+  bool by_discovery = false;                     // a node of a cluster, whose founders are not listed here, but
+  uint32_t founders_to_discover = 0;             // the first fresh report with so many; 0: it only joins
+  std::string log_dir;                           // as clients are shown it
+  std::function<DiskSpace()> disk_space;         // of log_dir, from any thread, at once; empty: not known
+  std::string rpc_address;                       // where other nodes reach this one
+  std::map<NodeId, std::string> peer_addresses;  // where it looks for them until it hears better
+  bool strict_restart = false;                   // after a start, every replica waits for its raft::Floor
+  // How long a majority of empty founders waits for the others. The default outlasts every join_timeout.
+  std::chrono::milliseconds bootstrap_grace = std::chrono::hours(24);
+  std::chrono::milliseconds join_timeout{300000};  // for a majority of the founders to be there
 };
 
 }  // namespace chronik::model

@@ -160,12 +160,22 @@ class Startup(unittest.TestCase):
         with self.assertRaises(AssertionError):
             node.start(20)
         self.assertNotEqual(node.process.returncode, 0)
-        self.assertIn("1 of its 3 founders are connected, 2 are needed; missing: node 1, node 3", node.log)
+        self.assertIn("1 of its 3 founders are connected, 3 are needed to found a new one; missing: node 1, node 3", node.log)
         self.assertIn("too few of its voters are there", node.log)
         cluster.__exit__(None, None, None)
 
-    def test_two_nodes_are_enough_to_begin_with(self):
-        cluster = Cluster()
+    def test_two_empty_nodes_found_no_cluster(self):
+        cluster = Cluster(more='join_timeout = "4s"\n')
+        self.addCleanup(cluster.__exit__, None, None, None)
+        empty = [cluster.nodes[2], cluster.nodes[3]]
+        for node in empty:
+            node.launch()
+        for node in empty:
+            node.await_log("which may hold the cluster's data")
+            self.assertNotIn("founding a cluster", node.log)
+
+    def test_two_nodes_are_enough_to_begin_with_after_a_grace_period(self):
+        cluster = Cluster(more='bootstrap_grace = "1s"\nraise_two_replicas = false\n')
         try:
             cluster.start([3, 1])
             with self.assertRaisesRegex(confluent_kafka.KafkaException, "replication factor 3 with 2 brokers"):

@@ -105,9 +105,7 @@ void Membership::Step(const Bootstrap::Input& input) {
   if (output.decided) return OnDecided(*std::move(output.decided), output.campaign);
   if (output.refused) return Finish(Error{output.refused->code, "joining the cluster: " + output.refused->message});
   if (!output.timed_out) return;
-  const std::string why = founders_.empty() ? "there is none, as far as this node sees; " + WhyNotFounding()
-                                            : "the metadata group has no leader: too few of its voters are there";
-  Finish(Error{ErrorCode::kTimedOut, "joining the cluster: " + why + bootstrap_->Objections()});
+  Finish(Error{ErrorCode::kTimedOut, "joining the cluster: " + WhyTimedOut() + bootstrap_->Objections()});
 }
 
 void Membership::Ask(NodeId peer) {
@@ -254,13 +252,9 @@ void Membership::ReportWaiting() {
                          << (identity_.life().generation ? "too few of those that vote" : WhyNotFounding());
       return;
     }
+    const std::vector<NodeId> absent = AbsentFounders();
     std::string missing;
-    size_t connected = founders_.size();
-    for (const NodeId node : founders_) {
-      if (state.IsAlive(node)) continue;
-      missing += (missing.empty() ? "node " : ", node ") + std::to_string(node.value);
-      --connected;
-    }
+    for (const NodeId node : absent) missing += (missing.empty() ? "node " : ", node ") + std::to_string(node.value);
     const std::optional<Instant> grace_end = bootstrap_ ? bootstrap_->grace_end() : std::nullopt;
     std::string state_of_others = missing.empty() ? "; an election is under way" : "; missing: " + missing;
     if (grace_end && *grace_end > context_.executor.Now()) {
@@ -268,9 +262,28 @@ void Membership::ReportWaiting() {
       state_of_others +=
           "; a new cluster is founded without them in " + std::to_string(left.count()) + " s (cluster.bootstrap_grace)";
     }
-    CHRONIK_LOG(kInfo) << "waiting for the cluster: " << connected << " of its " << founders_.size()
-                       << " founders are connected, " << founders_.size() / 2 + 1 << " are needed" << state_of_others;
+    const bool needs_all = bootstrap_ && context_.settings.bootstrap_grace >= context_.settings.join_timeout;
+    const size_t needed = needs_all ? founders_.size() : (founders_.size() / 2) + 1;
+    CHRONIK_LOG(kInfo) << "waiting for the cluster: " << founders_.size() - absent.size() << " of its "
+                       << founders_.size() << " founders are connected, " << needed << " are needed"
+                       << (needs_all ? " to found a new one" : "") << state_of_others;
   });
+}
+
+std::vector<NodeId> Membership::AbsentFounders() const {
+  std::vector<NodeId> absent = founders_;
+  std::erase_if(absent, [this](NodeId node) { return context_.state().IsAlive(node); });
+  return absent;
+}
+
+std::string Membership::WhyTimedOut() const {
+  if (founders_.empty()) return "there is none, as far as this node sees; " + WhyNotFounding();
+  std::string why = "the metadata group has no leader: too few of its voters are there";
+  const std::vector<NodeId> absent = AbsentFounders();
+  if (absent.empty()) return why;
+  return why + ". Start nodes " + ListOf(absent) +
+         ", which may hold the cluster's data. If there is no cluster yet, cluster.bootstrap_grace lets a majority "
+         "found one without them";
 }
 
 std::string Membership::WhyNotFounding() const {

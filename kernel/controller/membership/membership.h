@@ -54,6 +54,8 @@ class Membership {
   void Finish(Status status);
   void ReportWaiting();
   std::string WhyNotFounding() const;
+  std::vector<NodeId> AbsentFounders() const;
+  std::string WhyTimedOut() const;
   void OnJoinRequest(NodeId from, const model::JoinRequest& request, Callback<Result<model::JoinResponse>> respond);
 
   Context& context_;
