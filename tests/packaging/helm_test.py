@@ -103,6 +103,12 @@ class Chart(unittest.TestCase):
             pod = render("--set", values)["StatefulSet"][0]["spec"]["template"]["spec"]
             self.assertEqual(pod["securityContext"].get("fsGroupChangePolicy"), expected)
 
+    def test_no_two_nodes_share_a_machine(self):
+        pod = render()["StatefulSet"][0]["spec"]["template"]
+        [term] = pod["spec"]["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]
+        self.assertEqual(term["topologyKey"], "kubernetes.io/hostname")
+        self.assertLessEqual(term["labelSelector"]["matchLabels"].items(), pod["metadata"]["labels"].items())
+
     def test_lint(self):
         helm("lint", "--strict", CHART)
 
@@ -110,7 +116,7 @@ class Chart(unittest.TestCase):
         with Etcd() as etcd, ApiServer(etcd) as server:
             policy = {f"pod-security.kubernetes.io/{mode}": "restricted" for mode in ("enforce", "warn")}
             server.ask("/api/v1/namespaces", {"metadata": {"name": "queues", "labels": policy}})
-            for release, values in (("plain", []), ("other", ["--set", "podSecurityContext=null,antiAffinity=required"])):
+            for release, values in (("plain", []), ("other", ["--set", "podSecurityContext=null,antiAffinity=preferred"])):
                 said = helm("install", release, CHART, "--kubeconfig", server.kubeconfig, *values, with_errors=True)
                 self.assertNotRegex(said, "(?i)warning|unknown field")
             before = server.secrets()

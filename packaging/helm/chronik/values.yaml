@@ -128,8 +128,9 @@ podSecurityContext:
   runAsGroup: 10001
   fsGroup: 10001
 
-# "required" puts each node on another machine; "preferred" does so where it can.
-antiAffinity: preferred
+# "required" puts each node on another machine, so a pod stays pending if there are too few. "preferred" lets nodes share
+# a machine, whose loss can then take all replicas of a partition.
+antiAffinity: required
 nodeSelector: {}
 tolerations: []
 topologySpreadConstraints: []
