@@ -50,6 +50,15 @@ bool Votes(const PartitionReport& p, NodeId node) {
          std::ranges::count(p.previous, node) > std::ranges::count(p.previous_learners, node);
 }
 
+// Learners count for min.insync.replicas only if the voters alone are too few.
+size_t CountForMinInSync(const PartitionReport& p, const std::vector<NodeId>& nodes, const std::set<NodeId>& among) {
+  const bool needs_learners =
+      std::cmp_less(p.replicas.size() - p.learners.size(), p.min_in_sync) ||
+      (!p.previous.empty() && std::cmp_less(p.previous.size() - p.previous_learners.size(), p.min_in_sync));
+  return static_cast<size_t>(std::ranges::count_if(
+      nodes, [&](NodeId node) { return among.contains(node) && (needs_learners || Votes(p, node)); }));
+}
+
 // The voters of which no majority is in `set`, if there are such. A reassignment needs the old ones, too.
 std::optional<std::vector<NodeId>> WithoutMajority(const PartitionReport& p, const std::set<NodeId>& set) {
   for (const auto& voters : {VotersAmong(p.previous, p.previous_learners), VotersAmong(p.replicas, p.learners)}) {
@@ -92,6 +101,20 @@ void AddSettingWarnings(const ClusterReport& cluster, std::vector<Reason>* out) 
     out->push_back(Of("settings_differ", key + ": " + Name(cluster.self) + " differs from " + nodes.substr(2)));
 }
 
+// One warning for all topics, because a home of one node affects each of them.
+void AddMinInSyncWarning(const std::vector<PartitionReport>& partitions, std::vector<Reason>* out) {
+  const auto is_lowered = [](const PartitionReport& p) {
+    return p.previous.empty() && p.min_in_sync < p.wanted_in_sync;
+  };
+  const auto first = std::ranges::find_if(partitions, is_lowered);
+  if (first == partitions.end()) return;
+  out->push_back(Of("min_isr_lowered",
+                    "acks=all waits for fewer replicas than min.insync.replicas in " +
+                        std::to_string(std::ranges::count_if(partitions, is_lowered)) + " partitions, such as " +
+                        first->topic + "-" + std::to_string(first->partition.value) + ": for " +
+                        std::to_string(first->min_in_sync) + " instead of " + std::to_string(first->wanted_in_sync)));
+}
+
 // A rack belongs to its datacenter, because datacenters may name their racks alike.
 void AddRackWarnings(const ClusterReport& cluster, const std::vector<PartitionReport>& partitions,
                      std::vector<Reason>* out) {
@@ -107,7 +130,8 @@ void AddRackWarnings(const ClusterReport& cluster, const std::vector<PartitionRe
         MembersWhere(cluster, [&](const MemberReport& member) { return rack_of(member) != rack; });
     const auto stopped = std::ranges::count_if(partitions, [&left](const PartitionReport& p) {
       const size_t voters = CountIn(p.replicas, left) - CountIn(p.learners, left);
-      return voters < Majority(p.replicas.size() - p.learners.size()) || std::cmp_less(voters, p.min_in_sync);
+      return voters < Majority(p.replicas.size() - p.learners.size()) ||
+             std::cmp_less(CountForMinInSync(p, p.replicas, left), p.min_in_sync);
     });
     const bool metadata = CountIn(cluster.metadata_voters, left) < Majority(cluster.metadata_voters.size());
     if (stopped == 0 && !metadata) continue;
@@ -212,8 +236,7 @@ void AddPartitionReasons(const PartitionReport& p, const std::set<NodeId>& prese
   if (p.move_stalled) out->push_back(Of(p, "move_stalled", "its reassignment makes no progress"));
   const size_t in_sync = CountIn(p.in_sync, present);
   const std::string copies = OutOf(in_sync, p.replicas.size()) + " replicas are alive and in sync";
-  if (std::ranges::count_if(p.in_sync, [&](NodeId node) { return present.contains(node) && Votes(p, node); }) <
-      p.min_in_sync) {
+  if (std::cmp_less(CountForMinInSync(p, p.in_sync, present), p.min_in_sync)) {
     out->push_back(Of(p, "under_min_isr", copies + ", min.insync.replicas is " + std::to_string(p.min_in_sync)));
   } else if (in_sync < p.replicas.size()) {
     out->push_back(Of(p, "under_replicated", copies));
@@ -228,9 +251,10 @@ void AddStopReasons(const ClusterReport& cluster, const PartitionReport& p, cons
     return out->push_back(Of(p, "unknown", "its leader, or who is in sync with it, is not known here"));
   if (p.reconfiguring) return out->push_back(Of(p, "reconfiguring", "a change of its voters is not committed yet"));
   std::set<NodeId> left;
+  std::set<NodeId> learners_left;
   for (const NodeId node : p.in_sync) {
     const bool writes = !p.remote_faults.contains(node) || p.remote_faults.at(node) == ReplicaFault::kUnreadableTier;
-    if (others.contains(node) && Votes(p, node) && writes) left.insert(node);
+    if (others.contains(node) && writes) (Votes(p, node) ? left : learners_left).insert(node);
   }
   left = FullyLinked(cluster, std::move(left));
   const auto voters = WithoutMajority(p, left);
@@ -238,7 +262,7 @@ void AddStopReasons(const ClusterReport& cluster, const PartitionReport& p, cons
   const std::string copies = OutOf(CountIn(counted, left), counted.size()) + " replicas would be left in sync";
   if (voters) {
     out->push_back(Of(p, "loses_majority", copies + ", no majority"));
-  } else if (left.size() < static_cast<size_t>(std::max(p.min_in_sync, 0))) {
+  } else if (std::cmp_less(left.size() + CountForMinInSync(p, p.in_sync, learners_left), p.min_in_sync)) {
     out->push_back(Of(p, "below_min_isr", copies + ", min.insync.replicas is " + std::to_string(p.min_in_sync)));
   } else if (p.local && !p.local->tier_unreadable &&
              std::ranges::all_of(left, [&p](NodeId node) { return p.remote_faults.contains(node); })) {
@@ -300,6 +324,7 @@ std::vector<Reason> Warnings(const ClusterReport& cluster, const std::vector<Par
   AddFindings(cluster, health::Level::kWarning, &out);
   AddSettingWarnings(cluster, &out);
   AddRackWarnings(cluster, partitions, &out);
+  AddMinInSyncWarning(partitions, &out);
   for (const model::Obstacle& obstacle : cluster.datacenters.obstacles)
     out.push_back(Of("datacenters", obstacle.message));
   if (const size_t misplaced = cluster.datacenters.misplaced; misplaced > 0)

@@ -193,6 +193,16 @@ TEST_F(HealthTest, MinInSyncCountsBeyondTheMajority) {
   EXPECT_THAT(NotStop(), ElementsAre("t1 below_min_isr"));
 }
 
+TEST_F(HealthTest, LearnersCountForMinInSyncOnlyIfTheVotersAreTooFew) {
+  partitions_[0].learners = Nodes({2, 3});
+  EXPECT_THAT(Wrong(), IsEmpty());
+  partitions_[0].in_sync = Nodes({1});
+  EXPECT_THAT(Wrong(), ElementsAre("t1 under_min_isr"));
+  partitions_[0].learners = Nodes({3});
+  partitions_[0].in_sync = Nodes({1, 3});
+  EXPECT_THAT(Wrong(), ElementsAre("t1 under_min_isr"));
+}
+
 TEST_F(HealthTest, PartitionsElsewhereAreNoReasonAndUnknownOnesHereAre) {
   Add({2, 3}, {2}, 2);
   EXPECT_THAT(NotStop(), IsEmpty());

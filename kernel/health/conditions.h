@@ -133,6 +133,10 @@ inline constexpr auto kConditions = std::to_array<Condition>({
     {"few_replicas", Level::kWarning, "", "ChronikHealthWarning",
      "A topic has fewer replicas than `cluster.replication_factor`, though there are enough nodes.",
      "Run `topic add-replicas`."},
+    {"min_isr_lowered", Level::kWarning, "", "ChronikHealthWarning",
+     "`acks=all` waits for fewer replicas than `min.insync.replicas`, because the topic has no more, or no more that "
+     "[vote](datacenters.md#what-each-mode-promises).",
+     "Add replicas or nodes, or give the topic a `min.insync.replicas` of its own that its replicas can meet."},
     {"upgrade_pending", Level::kWarning, "", "ChronikHealthWarning", "Every node supports a higher cluster version.",
      "[Finalize](operations.md#upgrade) it."},
     {"balancer_paused", Level::kWarning, "", "ChronikHealthWarning", "The balancer is paused.",

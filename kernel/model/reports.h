@@ -137,6 +137,7 @@ struct PartitionReport {
   LeaderInfo leader;             // leader 0: none known
   std::vector<NodeId> in_sync;   // as the leader said last; empty: not known
   int32_t min_in_sync = 1;
+  int32_t wanted_in_sync = 1;          // see planner::MinInSync
   std::optional<ReplicaReport> local;  // if this broker has a replica and its shard answered
   bool stuck = false;                  // it has one, and its shard did not answer
   bool reconfiguring = false;          // see LeaderClaim

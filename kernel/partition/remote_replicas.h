@@ -26,6 +26,7 @@ class RemoteReplicas {
   // Returns whether in_sync() has changed.
   bool Look(Instant now, const raft::RaftGroup& raft, const std::vector<raft::PeerStatus>& running);
   const std::vector<ReplicaId>& in_sync() const { return in_sync_.followers(); }
+  size_t presumed_in_sync() const { return in_sync().size() + in_sync_.awaited(); }
 
   // The learners that a move adds have been in sync.
   bool joined() const { return joined_ || roles_.joining.empty(); }

@@ -88,7 +88,7 @@ bool ReplicaSet::IsMoveStalled(const std::vector<raft::PeerStatus>& peers, std::
 }
 
 // Learners that keep up are in the ISR that clients see: consumers may read there, and tools count it against the
-// replicas. They do not count for min.insync.replicas.
+// replicas. See CountsLearners for min.insync.replicas.
 void ReplicaSet::LookWhoIsInSync() {
   looked_ = ticks_.now();
   const raft::RaftGroup& raft = *replica_.raft();
@@ -122,10 +122,18 @@ void ReplicaSet::LookWhoIsInSync() {
   context_.events.OnLeading(context_.ref.group, claim);
 }
 
-// How many voters have the entry on disk, as far as they said.
+// A topic may demand more copies than its home has voters. It then waits for other datacenters.
+bool ReplicaSet::CountsLearners() const {
+  return leads_stretched() &&
+         std::cmp_less(replica_.raft()->configuration().voters.size(), context_.settings.min_insync_replicas);
+}
+
+// How many replicas that count for min.insync.replicas have the entry on disk, as far as they said.
 size_t ReplicaSet::CopiesOf(LogIndex index) const {
   size_t copies = replica_.durable_index() >= index ? 1 : 0;
-  for (const raft::PeerStatus& peer : replica_.raft()->peers()) copies += !peer.learner && peer.match >= index ? 1 : 0;
+  const bool learners = CountsLearners();
+  for (const raft::PeerStatus& peer : replica_.raft()->peers())
+    copies += (learners || !peer.learner) && peer.match >= index ? 1 : 0;
   return copies;
 }
 

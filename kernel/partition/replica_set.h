@@ -46,8 +46,10 @@ class ReplicaSet {
   ReplicaId self() const { return self_; }
   model::LeaderInfo leader() const;
   Error WhyNotServing() const;
-  // The voters in sync, with those that a new leader has not heard yet.
-  size_t presumed_in_sync() const { return in_sync_.followers().size() + in_sync_.awaited() + 1; }
+  // The replicas in sync that count for min.insync.replicas, with those that a new leader has not heard yet.
+  size_t presumed_in_sync() const {
+    return in_sync_.followers().size() + in_sync_.awaited() + 1 + (CountsLearners() ? remote_->presumed_in_sync() : 0);
+  }
   bool IsPresumedInSync(ReplicaId follower) const {
     return in_sync_.Awaits(follower) || std::ranges::binary_search(in_sync_.followers(), follower);
   }
@@ -72,6 +74,7 @@ class ReplicaSet {
   void Close() { campaign_timer_.Cancel(); }
 
  private:
+  bool CountsLearners() const;
   void KeepTicking();
   void AlignMembers();
   std::vector<ReplicaId> WantedLearners() const;

@@ -3,7 +3,7 @@
 chronik_library(chronik_planner
   SOURCES assignment.cc config_plan.cc constraints.cc datacenter_rule.cc drain.cc 
           metadata_voters.cc moves.cc node_disks.cc surviving_majority.cc traffic_meter.cc
-          layout.cc leader_returns.cc local_replicas.cc node_watch.cc
+          layout.cc leader_returns.cc local_replicas.cc min_in_sync.cc node_watch.cc
           partition_limits.cc recovery.cc storage_rule.cc topic_plan.cc upgrade.cc
   PUBLIC chronik_model chronik_metadata chronik_raft)
 chronik_alone(topic_plan.cc)

@@ -9,6 +9,7 @@
 #include "kernel/metadata/storage_class.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/planner/leader_returns.h"
+#include "kernel/planner/min_in_sync.h"
 
 namespace chronik::planner {
 namespace {
@@ -99,7 +100,7 @@ class ReplicaPlanner {
   model::LocalReplica Describe(const metadata::Topic& topic, size_t index, metadata::TopicSettings settings) const {
     const metadata::Partition& partition = topic.partitions[index];
     const std::vector<NodeId> holders = partition.Holders();
-    settings.min_insync_replicas = MinInSync(partition, settings);
+    settings.min_insync_replicas = MinInSyncOf(after_, topic, partition, settings).enforced;
     return {
         .ref = {topic.id, PartitionId(static_cast<int32_t>(index)), partition.group},
         .topic = topic.name,
@@ -139,12 +140,6 @@ metadata::TopicSettings TopicDefaults::For(const metadata::Topic& topic, const m
   out = metadata::SettingsOf(topic.configs, out);
   out.max_message_bytes = static_cast<int32_t>(std::min<size_t>(out.max_message_bytes, entry_bytes_max));
   return out;
-}
-
-int32_t MinInSync(const metadata::Partition& partition, const metadata::TopicSettings& settings) {
-  size_t replicas = partition.replicas.size() - partition.learners.size();
-  if (partition.moving()) replicas = std::min(replicas, partition.previous.size() - partition.previous_learners.size());
-  return std::min(settings.min_insync_replicas, static_cast<int32_t>(replicas));
 }
 
 bool IsHeldBy(const metadata::Partition& partition, NodeId node) {

@@ -24,10 +24,6 @@ struct TopicDefaults {
   size_t entry_bytes_max;  // that the log store and the transport accept
 };
 
-// min.insync.replicas, capped at the number of voters so that acks=all stays possible. During a reassignment the cap
-// is the smaller of the old and the new number.
-int32_t MinInSync(const metadata::Partition& partition, const metadata::TopicSettings& settings);
-
 bool IsHeldBy(const metadata::Partition& partition, NodeId node);
 
 struct ReplicaPlan {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "kernel/base/gather.h"
+#include "kernel/planner/min_in_sync.h"
 
 namespace chronik::controller {
 namespace {
@@ -134,7 +135,9 @@ void PartitionScan::Visit(size_t list, size_t item) {
   report.previous_learners = partition.previous_learners;
   report.leader = context_.state().leader(partition.group);
   report.in_sync = context_.state().in_sync(partition.group);
-  report.min_in_sync = planner::MinInSync(partition, settings_);
+  const planner::MinInSync min_in_sync = planner::MinInSyncOf(image, *topic, partition, settings_);
+  report.min_in_sync = min_in_sync.enforced;
+  report.wanted_in_sync = min_in_sync.wanted;
   report.stuck = planner::IsHeldBy(partition, context_.self());  // until its shard responds
   if (const model::LeaderClaim* const claim = context_.state().leaders.winner(partition.group)) {
     report.reconfiguring = claim->reconfiguring;

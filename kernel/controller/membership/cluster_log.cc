@@ -7,6 +7,7 @@
 
 #include "kernel/base/activity.h"
 #include "kernel/membership/bootstrap.h"
+#include "kernel/planner/min_in_sync.h"
 
 namespace chronik::controller {
 namespace {
@@ -50,9 +51,10 @@ bool ClusterLog::IsBelowMinimum(GroupId group, size_t in_sync) const {
   const auto place = context_.state().image->FindGroup(group);
   if (!place) return false;
   const metadata::TopicPtr topic = context_.state().image->FindTopic(place->topic);
-  return static_cast<int32_t>(in_sync) <
-         planner::MinInSync(topic->partitions[place->partition.value],
-                            context_.topic_defaults.For(*topic, *context_.state().image));
+  const metadata::MetadataImage& image = *context_.state().image;
+  const metadata::TopicSettings settings = context_.topic_defaults.For(*topic, image);
+  return std::cmp_less(
+      in_sync, planner::MinInSyncOf(image, *topic, topic->partitions[place->partition.value], settings).enforced);
 }
 
 void ClusterLog::Tick() {

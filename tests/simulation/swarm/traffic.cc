@@ -141,15 +141,20 @@ void Traffic::CheckCopies(const model::PartitionRef& ref, Offset offset, const m
   if (!topic || topic->name != kStrictTopic) return;
   world_.Exercised(Feature::kMinInsync);
   const metadata::Partition& partition = topic->partitions[static_cast<size_t>(ref.partition.value)];
+  const auto usable = std::ranges::count_if(partition.replicas, [&](NodeId node) { return !image.IsGivenUp(node); });
+  const size_t wanted = std::min<size_t>(std::stoul(topic->configs.at("min.insync.replicas")), usable);
+  const std::vector<NodeId> counted = wanted > partition.Voters().size() ? partition.replicas : partition.Voters();
   size_t copies = 0;
   for (size_t slot = 0; slot < world_.cluster.size(); ++slot) {
     const NodeId node(slot + 1);
     const replica::Replica* const replica = client_.ReplicaAt(slot, ref.group);
     const bool replaced = world_.cluster.life(slot).generation != 0U || partition.DeparturesOf(node) > 0;
-    copies += replaced || (replica != nullptr ? replica->log_end_offset() > offset : partition.Votes(node)) ? 1 : 0;
+    copies +=
+        replaced || (replica != nullptr ? replica->log_end_offset() > offset : std::ranges::count(counted, node) != 0)
+            ? 1
+            : 0;
   }
-  if (copies < std::min<size_t>(std::stoul(topic->configs.at("min.insync.replicas")), partition.Voters().size()) &&
-      !partition.moving())
+  if (copies < wanted && !partition.moving())
     world_.cluster.Violate("offset " + std::to_string(offset.value) + " is acknowledged below min.insync.replicas");
 }
 
