@@ -6,6 +6,7 @@
 
 #include "kernel/base/activity.h"
 #include "kernel/base/log.h"
+#include "kernel/config/datacenter_options.h"
 #include "kernel/controller/main/controller.h"
 #include "kernel/controller/membership/proposals.h"
 #include "kernel/membership/bootstrap.h"
@@ -71,6 +72,9 @@ bool Datacenters::NeedsRegistration() const {
 
 void Datacenters::Register() {
   if (!NeedsRegistration() || std::exchange(registering_, true)) return;
+  const metadata::Broker& self = *context_.state().image->FindBroker(context_.self());
+  if (!options_.mode_is_named && (self.datacenter.empty() || self.wanted_mode != options_.mode))
+    return context_.environment.on_fatal({ErrorCode::kConfig, config::kModeIsNotNamed});
   const metadata::SetBrokerDatacenter command{context_.self(), options_.local, options_.mode};
   metadata_.Propose(command, kDatacenterProposalTimeout, [this](const Result<metadata::Effect>& effect) {
     registering_ = false;

@@ -52,6 +52,27 @@ TEST_F(RegistrationTest, ABrokerStartsThoughTheMetadataLosesItsMajorityMeanwhile
   EXPECT_EQ(nodes_.at(3)->image_at_start->FindBroker(NodeId(3))->datacenter, "");
 }
 
+TEST_F(RegistrationTest, OnlyABrokerThatIsInItsDatacenterAlreadyStartsWithoutANamedMode) {
+  StartAll();
+  Stop(2);
+  PlaceInTheEast();
+  Start(2);
+  Until([this] { return Started(2); });
+  adjust_ = [](model::Settings& settings, auto&) {
+    settings.datacenters.local = "east";
+    settings.datacenters.mode_is_named = false;
+  };
+  Stop(2);
+  Start(2);
+  Until([this] { return Started(2); });
+  Stop(3);
+  Start(3);
+  std::optional<Error>& fatal = nodes_.at(3)->fatal;
+  Until([&fatal] { return fatal.has_value(); });
+  EXPECT_THAT(std::exchange(fatal, std::nullopt)->message, testing::HasSubstr("must name its mode"));
+  EXPECT_EQ(At(1).on(ShardId(0)).cluster.image()->FindBroker(NodeId(3))->datacenter, "");
+}
+
 TEST_F(RegistrationTest, ABrokerWithoutTheFeatureRefusesAStretchedCluster) {
   adjust_ = [](model::Settings& settings, auto&) {
     settings.datacenters.local = settings.node_id == NodeId(3) ? "west" : "east";

@@ -112,7 +112,7 @@ void DeclareDatacenters(Schema& schema) {
        .range = "",
        .choices = {"async", "sync"},
        .doc = "Whether a producer with acks=all waits for a second datacenter. It changes once all nodes have the same "
-              "value.",
+              "value. A node that is new to its datacenter does not start unless this is written.",
        .scope = Scope::kCluster,
        .fills = {&SetReplicationMode}},
       {.section = "cluster.datacenters",

@@ -15,6 +15,7 @@ std::string DatacenterAmongPeers(const Config& config) {
 DatacenterSettings MakeDatacenterSettings(const Config& config) {
   auto out = config.Read<DatacenterSettings>();
   if (!out.enabled()) return {};
+  out.mode_is_named = config.IsWritten("cluster.datacenters.replication_mode");
   if (out.local.empty()) out.local = DatacenterAmongPeers(config);
   const auto& peers = config.Get<std::vector<Peer>>("cluster.peers.nodes");
   std::set<std::string> remotes(out.remotes.begin(), out.remotes.end());

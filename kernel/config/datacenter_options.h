@@ -19,11 +19,21 @@ struct DatacenterSettings {
   std::vector<std::string> remotes;  // the other datacenters that the configuration names
   std::string primary;
   bool sync = false;
+  bool mode_is_named = false;
   Duration round_trip{};
 };
 
 // The datacenter of this node's entry in [cluster.peers], or empty.
 std::string DatacenterAmongPeers(const Config& config);
 DatacenterSettings MakeDatacenterSettings(const Config& config);
+
+// Why a node does not enter a datacenter without a replication mode. A node that is in one already keeps `async`, so
+// that an upgrade needs no change of its file.
+inline constexpr const char* kModeIsNotNamed =
+    "cluster.datacenters.replication_mode: a stretched cluster must name its mode. Write replication_mode = \"sync\" "
+    "in "
+    "[cluster.datacenters] (CHRONIK_CLUSTER_DATACENTERS_REPLICATION_MODE) for acks=all to wait for a second "
+    "datacenter, "
+    "or \"async\" to accept that the newest records are lost with their home, even if that is a single node";
 
 }  // namespace chronik::config

@@ -25,7 +25,8 @@ void SetClusterSettings(const config::Settings& from, model::Settings& to) {
   if (!from.cluster.enabled) return;
   const config::DatacenterSettings& datacenters = from.cluster.datacenters;
   to.datacenters = {datacenters.local, datacenters.remotes, datacenters.primary,
-                    datacenters.sync ? metadata::ReplicationMode::kSync : metadata::ReplicationMode::kAsync};
+                    datacenters.sync ? metadata::ReplicationMode::kSync : metadata::ReplicationMode::kAsync,
+                    datacenters.mode_is_named};
   for (const config::Peer& peer : from.cluster.peers) {
     to.founders.emplace_back(peer.id);
     if (NodeId(peer.id) != to.node_id) {

@@ -176,6 +176,13 @@ Result<Setup> SetUp(const config::CommandLine& command_line, const config::Schem
   warnings.insert(warnings.end(), loader.warnings().begin(), loader.warnings().end());
   std::vector<std::string> hazards = loader.hazards();
   std::ranges::move(config::Hazards(*config), std::back_inserter(hazards));
+  // Only the metadata shows whether a node with data is new to its datacenter, so that node is refused later.
+  std::error_code unreadable;
+  if (const config::DatacenterSettings& datacenters = settings.cluster.datacenters;
+      datacenters.enabled() && !datacenters.mode_is_named &&
+      !std::filesystem::exists(std::filesystem::path(settings.broker.data_dir) / "identity.json", unreadable) &&
+      !unreadable)
+    hazards.emplace_back(config::kModeIsNotNamed);
   return Setup{schema,
                *std::move(config),
                std::move(settings),

@@ -20,6 +20,7 @@ struct DatacenterOptions {
   std::vector<std::string> remotes;  // sync mode begins once each of them has a broker
   std::string primary;               // the first one; empty: that of the lowest broker
   metadata::ReplicationMode mode = metadata::ReplicationMode::kAsync;
+  bool mode_is_named = true;  // false: it is the default, which only a broker that has a datacenter already may use
 };
 
 // How far a datacenter is behind the leader of one partition, or the leaders of several.

@@ -100,7 +100,7 @@ class Queries(unittest.TestCase):
 
     def test_every_query_returns_data(self):
         more = "[broker]\nlog_retention_check_interval = '200ms'\n" + self.enterContext(DirectorySink()).config
-        more += "[cluster.datacenters]\nlocal = 'east'\n"
+        more += "[cluster.datacenters]\nlocal = 'east'\nreplication_mode = 'async'\n"
         with ObservedCluster(more) as cluster, Prometheus(cluster.nodes.values()) as prometheus:
             cluster.create("t", 3)
             cluster.fill("t", 3, 10)

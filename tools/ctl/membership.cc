@@ -130,13 +130,19 @@ std::string DataDirectoryLine(const Json::Value& settings) {
   return "";
 }
 
-void AddDatacenter(const Json::Value& cluster, const config::Peer& peer, Sections& sections) {
+void AddDatacenter(const Json::Value& cluster, const Json::Value& settings, const config::Peer& peer,
+                   Sections& sections) {
   const bool needed =
       std::ranges::any_of(PeersOf(cluster), [](const auto& other) { return !other.datacenter.empty(); });
   if (needed && peer.datacenter.empty())
     throw Failure(kUsage, "--datacenter is needed: the cluster's nodes are in datacenters");
   if (!peer.datacenter.empty())
     sections["cluster.datacenters"] = "local = " + config::QuoteToml(peer.datacenter) + "\n";
+  // A new node must name the mode, which a cluster of an earlier release may have by default.
+  for (const Json::Value& setting : settings) {
+    if (needed && setting["key"] == "cluster.datacenters.replication_mode" && setting["default"].asBool())
+      sections["cluster.datacenters"] += "replication_mode = " + setting["value"].asString() + "\n";
+  }
 }
 
 std::string ConfigOf(const Json::Value& cluster, const Json::Value& settings, const config::Peer& peer,
@@ -148,7 +154,7 @@ std::string ConfigOf(const Json::Value& cluster, const Json::Value& settings, co
   Sections sections{{"broker", addresses + DataDirectoryLine(settings)},
                     {"cluster", "enabled = true\nnode_id = " + std::to_string(peer.id) + "\n"},
                     {"cluster.peers", "nodes = " + config::FormatPeers(peers) + "\n"}};
-  AddDatacenter(cluster, peer, sections);
+  AddDatacenter(cluster, settings, peer, sections);
   AddSharedSettings(settings, sections);
   std::string text = "# Node " + std::to_string(peer.id) + " of cluster " + cluster["cluster_id"].asString() +
                      ", whose members are nodes " + others +
