@@ -381,6 +381,14 @@ bool StoreSet::AwaitsStore(const std::string& storage_class) const {
   });
 }
 
+const StoreSet::Member* StoreSet::FindUnclaimedStore(const std::string& storage_class) const {
+  const auto found = std::ranges::find_if(members_, [&](const Member& member) {
+    return (member.state == kForeign || member.state == kFailed) && KnownLabel(catalog_, member.name).id == 0 &&
+           member.store->options().storage_class == storage_class;
+  });
+  return found != members_.end() ? &*found : nullptr;
+}
+
 bool StoreSet::MustWait(GroupId group, const Need& need) const {
   if (!loaded_) return cluster_version_ != 0;
   const size_t home = HomeOf(group);

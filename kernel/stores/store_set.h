@@ -90,6 +90,9 @@ class StoreSet {
   std::vector<Candidate> Candidates(const TopicId& topic = {}) const;
   // Whether a store of that class is starting or being replaced. Another one would get all new replicas meanwhile.
   bool AwaitsStore(const std::string& storage_class) const;
+  // A store of that class that this data directory has never been able to use, or null. After the loss of the data
+  // directory, the class's replicas were probably there, and may not fit into the other stores.
+  const Member* FindUnclaimedStore(const std::string& storage_class) const;
   // Measures the stores that answer within a second.
   void Refresh(Task done);
   // Replaces all reservations. A new log is created in the store that is reserved for it.

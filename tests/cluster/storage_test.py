@@ -406,6 +406,27 @@ class OneNode(ClusterTest):
             self.assertIn(message, checked.stderr)
 
 
+class SystemDisk(ClusterTest):
+    def test_copies_wait_for_the_store_that_has_outlived_its_data_directory(self):
+        cluster = SteadyCluster()
+        nodes = [give_stores(node, a="default") for node in cluster.nodes.values()]
+        one = nodes[0]
+        with cluster:
+            await_healthy(nodes)
+            self.run_ctl(one, "store", "drain", "default", "--wait")
+            cluster.create("t", 2)
+            acked = write(one, "t")
+            await_replicas(one, a=2)
+            one.terminate()
+            shutil.rmtree(one.data_dir)
+            one.start()
+            await_named(one, "2 new replicas wait for the repair or replacement of store 'a'")
+            self.assertEqual(stores(one)["default"]["replicas"], 0)
+            one.await_event(lambda: ctl(one, "store", "replace", "a", "--accept-loss").returncode == 0, 30, "a replacement")
+            await_healthy(nodes)
+            self.assertEqual(read_all(cluster.addresses, "t"), acked)
+
+
 @needs_machine
 class Faults(ClusterTest):
     def test_one_store_fails_in_every_way_and_the_others_serve(self):

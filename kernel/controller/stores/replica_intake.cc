@@ -116,6 +116,12 @@ stores::Placement ReplicaIntake::CurrentPlacement() const {
   return {std::move(stores), context_.settings.balancer.disk_high_percent};
 }
 
+// Internal topics stay in the default store, and a replica without a source may be needed for a recovery.
+const stores::StoreSet::Member* ReplicaIntake::StoreAwaitedBy(const Waiting& waiting) const {
+  if (partition::NeedOf(waiting.replica).internal || waiting.bytes.value_or(0) == 0) return nullptr;
+  return context_.stores.FindUnclaimedStore(waiting.replica.storage_class);
+}
+
 bool ReplicaIntake::MayDecide(const Waiting& waiting) const {
   const GroupId group = waiting.replica.ref.group;
   if (context_.stores.AwaitsStore(waiting.replica.storage_class)) return false;
@@ -141,8 +147,8 @@ void ReplicaIntake::Decide(const model::ReplicaSizes& theirs, const model::Repli
   Replicas admitted;
   for (const auto& [bytes, group] : by_size) {
     Waiting& waiting = waiting_.at(group);
-    if (const auto store =
-            placement.Reserve(context_.stores.Complete(group, partition::NeedOf(waiting.replica)), bytes)) {
+    const stores::Need need = context_.stores.Complete(group, partition::NeedOf(waiting.replica));
+    if (const auto store = StoreAwaitedBy(waiting) == nullptr ? placement.Reserve(need, bytes) : std::nullopt) {
       Admit(group, {now, store, bytes}, admitted);
     } else if (!waiting.refused_since) {
       waiting.refused_since = now;
@@ -174,9 +180,12 @@ std::string ReplicaIntake::obstacle() const {
   if (first == waiting_.end()) return {};
   const model::LocalReplica& replica = first->second.replica;
   const bool online = CurrentPlacement().Choose(partition::NeedOf(replica)).has_value();
-  return std::to_string(std::ranges::count_if(waiting_, is_refused)) + " new replicas wait for " +
-         (online ? "room" : "a store that is online") + ", such as " + replica.topic + "-" +
-         std::to_string(replica.ref.partition.value) + " in a store of class '" + replica.storage_class + "'";
+  std::string awaited = online ? "room" : "a store that is online";
+  if (const stores::StoreSet::Member* const store = StoreAwaitedBy(first->second))
+    awaited = "the repair or replacement of store '" + store->name + "'";
+  return std::to_string(std::ranges::count_if(waiting_, is_refused)) + " new replicas wait for " + awaited +
+         ", such as " + replica.topic + "-" + std::to_string(replica.ref.partition.value) + " in a store of class '" +
+         replica.storage_class + "'";
 }
 
 void ReplicaIntake::CountWaiting(model::StoreReports& reports) const {

@@ -55,6 +55,7 @@ class ReplicaIntake {
   void DeliverStored();
   void Decide(const model::ReplicaSizes& theirs, const model::ReplicaSizes& own);
   void ReserveForCopies(const model::ReplicaSizes& theirs, const model::ReplicaSizes& own);
+  const stores::StoreSet::Member* StoreAwaitedBy(const Waiting& waiting) const;
   bool MayDecide(const Waiting& waiting) const;
   void Admit(GroupId group, Copy copy, Replicas& out);
 
