@@ -298,8 +298,8 @@ Specs ClusterOptions() {
       {.section = "cluster", .key = "restart_check", .type = kEnum, .default_text = "stamps", .range = "",
        .choices = {"stamps", "strict"},
        .doc = "The protection against an old copy of the data directory. `stamps`: the node is refused if a peer has seen "
-              "a later state of it. `strict`: besides, after every start each replica waits until it has heard from all "
-              "other replicas of its group.",
+              "a later state of it, and if its files are copies, each replica waits until it has heard from all other "
+              "replicas of its group. `strict`: the replicas wait so after every start.",
        .scope = Scope::kCopied, .fills = {&SetRestartCheck}, .only_in_cluster = true},
       {.section = "cluster", .key = "min_insync_replicas", .type = kInt, .default_text = "2", .range = "1..15",
        .doc = "The default of a topic's `min.insync.replicas`: how many replicas must hold a record before a "

@@ -9,6 +9,7 @@
 chronik_library(chronik_controller
   SOURCES cluster_state.cc metadata_group.cc secret_eraser.cc topic_rules.cc
           membership/client_settings.cc membership/cluster_guard.cc membership/cluster_log.cc membership/floor_exchange.cc
+          membership/copy_check.cc
           membership/membership.cc membership/metadata_client.cc membership/metadata_log.cc membership/node_identity.cc
           membership/peer_directory.cc membership/proposals.cc membership/stamp_exchange.cc membership/upgrades.cc
           peers/majority_check.cc peers/node_monitor.cc peers/pulse_exchange.cc peers/self_tests.cc peers/size_exchange.cc

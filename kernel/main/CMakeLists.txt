@@ -6,7 +6,8 @@ find_package(OpenSSL REQUIRED)
 chronik_library(chronik_setup SOURCES machine.cc plugin_runner.cc resources.cc setup.cc topic_config_service.cc
   PUBLIC chronik_host chronik_config PRIVATE chronik_metadata chronik_security)
 # identity.json and owner.json, which chronikctl uses too.
-chronik_library(chronik_identity SOURCES identity.cc old_copy.cc sealed_json.cc store_owner.cc PUBLIC chronik_base PRIVATE jsoncpp_lib)
+chronik_library(chronik_identity SOURCES file_id.cc identity.cc missing_mount.cc old_copy.cc sealed_json.cc store_owner.cc
+  PUBLIC chronik_base PRIVATE jsoncpp_lib)
 chronik_executable(chronikd
   SOURCES apply_file.cc check_files.cc check_plugins.cc client_security.cc credential_files.cc data_directory.cc first_user.cc
           glog_sink.cc heartbeat.cc
@@ -24,4 +25,5 @@ endif()
 
 chronik_test(glog_sink_test SOURCES glog_sink_test.cc glog_sink.cc LIBS chronik_base chronik_config glog::glog jsoncpp_lib)
 chronik_test(resources_test SOURCES machine_test.cc resources_test.cc LIBS chronik_setup)
-chronik_test(main_test SOURCES heartbeat_test.cc heartbeat.cc identity_test.cc LIBS chronik_identity jsoncpp_lib)
+chronik_test(main_test SOURCES heartbeat_test.cc heartbeat.cc identity_test.cc missing_mount_test.cc
+  LIBS chronik_identity jsoncpp_lib)

@@ -8,12 +8,15 @@
 #include <cerrno>
 #include <cstring>
 #include <fstream>
+#include <functional>
 #include <memory>
 #include <sstream>
 #include <string>
 #include <system_error>
 #include "kernel/base/log.h"
 #include "kernel/base/start_errors.h"
+#include "kernel/main/file_id.h"
+#include "kernel/main/missing_mount.h"
 #include "kernel/main/sealed_json.h"
 
 namespace chronik::main {
@@ -72,6 +75,17 @@ model::Stamps ParseStamps(const Json::Value& root) {
   return stamps;
 }
 
+Json::Value FileIdAsJson(const FileId& id) {
+  Json::Value out;
+  out["inode"] = static_cast<Json::UInt64>(id.inode);
+  out["birth_ns"] = static_cast<Json::UInt64>(id.birth_ns);
+  return out;
+}
+
+bool IsCopy(const fs::path& path, const Json::Value& recorded) {
+  return IsOtherFile(FileIdOf(path), {NumberAt(recorded, "inode"), NumberAt(recorded, "birth_ns")});
+}
+
 Result<Identity> Parse(const fs::path& path, const std::string& text) {
   Json::Value root;
   const std::unique_ptr<Json::CharReader> reader(Json::CharReaderBuilder().newCharReader());
@@ -104,18 +118,19 @@ Result<Identity> Parse(const fs::path& path, const std::string& text) {
   }
   identity.life.stamps = ParseStamps(root);
   identity.life.sink_epoch = NumberAt(root, "sink_epoch");
+  identity.life.copied = root["copied"] == true || IsCopy(path, root["file_id"]) ||
+                         IsCopy(path.parent_path() / "log_store", root["log_store_id"]);
   identity.retired = root["retired"].isBool() && root["retired"].asBool();
   if (root["log_store"].isString()) identity.log_store = root["log_store"].asString();
   return identity;
 }
 
-}  // namespace
-
-// Beside, then renamed: a crash leaves either no file or a whole one.
-Status WriteDurably(const fs::path& path, const std::string& text) {
+// Beside, then renamed: a crash leaves either no file or a whole one. `text_for` gets the path of the new file.
+Status ReplaceFile(const fs::path& path, const std::function<std::string(const fs::path&)>& text_for) {
   const fs::path fresh = path.string() + ".new";
   const int fd = ::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
   if (fd < 0) return Failed(fresh, "cannot be created");
+  const std::string text = text_for(fresh);
   Status status;
   if (::write(fd, text.data(), text.size()) != static_cast<ssize_t>(text.size()) || ::fsync(fd) != 0)
     status = Failed(fresh, "cannot be written");
@@ -123,6 +138,12 @@ Status WriteDurably(const fs::path& path, const std::string& text) {
   CHRONIK_RETURN_IF_ERROR(status);
   if (::rename(fresh.c_str(), path.c_str()) != 0) return Failed(path, "cannot be put in place");
   return SyncDirectory(path.parent_path());
+}
+
+}  // namespace
+
+Status WriteDurably(const fs::path& path, const std::string& text) {
+  return ReplaceFile(path, [&text](const fs::path&) { return text; });
 }
 
 Result<Identity> ReadIdentity(const fs::path& data_dir) {
@@ -143,6 +164,7 @@ Result<Identity> ReadIdentity(const fs::path& data_dir) {
 
 Result<Identity> ReadOrMakeIdentity(const fs::path& data_dir, NodeId node, uint64_t fresh_incarnation) {
   std::error_code error;
+  if (!fs::exists(data_dir / "identity.json", error)) CHRONIK_RETURN_IF_ERROR(CheckMounted(data_dir));
   fs::create_directories(data_dir, error);
   if (error)
     return Error{StartErrorOf(error.value()),
@@ -191,8 +213,14 @@ Status WriteIdentity(const fs::path& data_dir, const Identity& identity) {
   if (identity.life.sink_epoch != 0) root["sink_epoch"] = static_cast<Json::UInt64>(identity.life.sink_epoch);
   if (!identity.log_store.empty()) root["log_store"] = identity.log_store;
   if (identity.retired) root["retired"] = true;
+  if (identity.life.copied) root["copied"] = true;
+  root["log_store_id"] = FileIdAsJson(FileIdOf(data_dir / "log_store"));
   root[kChecksumKey] = kBlankChecksum;
-  return WriteDurably(data_dir / "identity.json", Seal(Json::writeString(Json::StreamWriterBuilder(), root) + "\n"));
+  // Each write makes a new file, so even a copy over the present one is noticed.
+  return ReplaceFile(data_dir / "identity.json", [&root](const fs::path& fresh) {
+    root["file_id"] = FileIdAsJson(FileIdOf(fresh));
+    return Seal(Json::writeString(Json::StreamWriterBuilder(), root) + "\n");
+  });
 }
 
 }  // namespace chronik::main

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "kernel/main/file_id.h"
 #include "kernel/main/identity.h"
 
 namespace chronik::main {
@@ -40,6 +41,57 @@ TEST_F(IdentityTest, IsDrawnOnceAndKept) {
   ASSERT_TRUE(read.ok()) << read.error();
   EXPECT_EQ(read->life.incarnation, 77u);
   EXPECT_FALSE(std::filesystem::exists(directory_ / "identity.json.new"));
+}
+
+class CopiedIdentityTest : public IdentityTest {
+ protected:
+  void SetUp() override {
+    std::filesystem::create_directories(directory_ / "log_store");
+    if (FileIdOf(directory_).inode == 0) GTEST_SKIP() << "the file system of /tmp has no stable inodes";
+    ASSERT_TRUE(ReadOrMakeIdentity(directory_, NodeId(2), 77).ok());
+    ASSERT_FALSE(IsCopy(directory_));
+  }
+  static bool IsCopy(const std::filesystem::path& directory) { return ReadIdentity(directory)->life.copied; }
+};
+
+TEST_F(CopiedIdentityTest, ARenameAndNewPermissionsMakeNoCopy) {
+  std::filesystem::permissions(directory_ / "identity.json", std::filesystem::perms::owner_all);
+  std::filesystem::rename(directory_, root_ / "moved");
+  EXPECT_FALSE(IsCopy(root_ / "moved"));
+}
+
+TEST_F(CopiedIdentityTest, ACopyStaysOneUntilTheNodeSaysOtherwise) {
+  const std::filesystem::path copy = root_ / "copy";
+  std::filesystem::copy(directory_, copy, std::filesystem::copy_options::recursive);
+  Identity identity = *ReadIdentity(copy);
+  ASSERT_TRUE(WriteIdentity(copy, identity).ok());
+  EXPECT_TRUE(IsCopy(copy));
+  identity.life.copied = false;
+  ASSERT_TRUE(WriteIdentity(copy, identity).ok());
+  EXPECT_FALSE(IsCopy(copy));
+}
+
+TEST_F(CopiedIdentityTest, ACopyOverThePresentFileIsNoticed) {
+  std::filesystem::copy(directory_ / "identity.json", root_ / "backup");
+  ASSERT_TRUE(WriteIdentity(directory_, *ReadIdentity(directory_)).ok());
+  std::filesystem::copy(root_ / "backup", directory_ / "identity.json",
+                        std::filesystem::copy_options::overwrite_existing);
+  EXPECT_TRUE(IsCopy(directory_));
+}
+
+TEST_F(CopiedIdentityTest, ACopyOfTheLogStoreAloneIsNoticed) {
+  std::filesystem::rename(directory_ / "log_store", root_ / "original");
+  std::filesystem::copy(root_ / "original", directory_ / "log_store");
+  EXPECT_TRUE(IsCopy(directory_));
+}
+
+TEST(FileIdTest, OnlyFieldsThatBothSidesHaveAreCompared) {
+  EXPECT_TRUE(IsOtherFile({7, 100}, {7, 200})) << "a reused inode";
+  EXPECT_TRUE(IsOtherFile({7, 0}, {8, 0}));
+  EXPECT_FALSE(IsOtherFile({7, 100}, {7, 0})) << "a kernel without birth times";
+  EXPECT_FALSE(IsOtherFile({7, 100}, {0, 100})) << "overlayfs";
+  EXPECT_FALSE(IsOtherFile({7, 100}, {})) << "the file of an earlier release";
+  EXPECT_FALSE(IsOtherFile(FileIdOf("/proc/self/stat"), FileIdOf("/proc/self/status"))) << "an unknown file system";
 }
 
 TEST_F(IdentityTest, AnyFlippedBitIsCorrected) {

@@ -26,6 +26,8 @@ struct Life {
   metadata::ClusterVersion cluster_version = metadata::kFirstClusterVersion;  // the highest that it has applied
   Stamps stamps = {};
   uint64_t sink_epoch = 0;  // of the newest lease marker that the node has seen in its sink
+  // The files are copies of those that the node wrote, and its replicas have not caught up with all others since.
+  bool copied = false;
   friend bool operator==(const Life&, const Life&) = default;
 };
 

@@ -90,6 +90,7 @@ constexpr Mutant kMutants[] = {
     {"lost_leadership_is_not_announced", "stale Metadata", "brokers-lose-leaders", 40, 1},
     {"lost_claims_are_not_repeated", "stale Metadata", "brokers-lose-notices", 60, 1},
     {"old_copy_is_admitted", "etcd#13509", "brokers-old-copies", 20, 1},
+    {"copy_starts_like_the_original", "a backup outvotes acknowledged records", "brokers-old-copies", 60, 1},
     {"stamp_is_told_before_its_disk", "an honest node is accused", "brokers-crash", 40, 6},
     {"floor_is_ignored", "a vote without the acknowledged records", "brokers-old-copies-strict", 60, 1},
     {"silence_wakes_nobody", "P23", "brokers-network", 40, 6},

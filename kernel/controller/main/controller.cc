@@ -133,6 +133,7 @@ void Controller::Serve(const std::vector<GroupId>& stored_groups) {
   returner_.Start();
   nodes_.Start();
   log_.Start();
+  copy_check_.Start();
   for (ClusterEvents* const listener : context_.listeners) listener->OnServing();
   // A node of a cluster serves what it can, because other nodes may be down. A standalone node waits for everything.
   if (context_.settings.clustered()) return startup_.AwaitRegistrations();
@@ -167,6 +168,7 @@ void Controller::Stop(Task done) {
   throttles_.Stop();
   clients_.Stop();
   log_.Stop();
+  copy_check_.Stop();
   if (archiver_) archiver_->Stop();
   if (lease_) lease_->Stop();
   decommissioner_.Stop();

@@ -11,6 +11,7 @@
 #include "kernel/controller/main/reporter.h"
 #include "kernel/controller/main/startup.h"
 #include "kernel/controller/membership/client_settings.h"
+#include "kernel/controller/membership/copy_check.h"
 #include "kernel/controller/membership/floor_exchange.h"
 #include "kernel/controller/membership/membership.h"
 #include "kernel/controller/membership/stamp_exchange.h"
@@ -108,6 +109,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   Membership membership_{context_, identity_, metadata_, guard_};
   StampExchange stamps_{context_, identity_, metadata_, guard_};
   FloorExchange floors_{context_, identity_, metadata_, guard_};
+  CopyCheck copy_check_{context_, identity_, metadata_};
   ClusterLog log_{context_, metadata_};
   Upgrades upgrades_{context_, metadata_, guard_, peers_};
   ClientSettings clients_{context_, metadata_};

@@ -8,6 +8,7 @@
 #include "kernel/base/gather.h"
 #include "kernel/base/log.h"
 #include "kernel/cluster/rpc.h"
+#include "kernel/controller/membership/copy_check.h"
 #include "kernel/health/conditions.h"
 #include "kernel/membership/bootstrap.h"
 
@@ -42,7 +43,9 @@ FloorExchange::FloorExchange(Context& context, const NodeIdentity& identity, Met
 
 // A node that has never served is exempt, so that a cluster can be founded without all of its founders.
 void FloorExchange::Start() {
-  strict_ = context_.settings.strict_restart && context_.settings.clustered() && identity_.life().established;
+  copied_ = IsUncheckedCopy(identity_.life());
+  strict_ =
+      (context_.settings.strict_restart || copied_) && context_.settings.clustered() && identity_.life().established;
   if (!strict_) return;
   context_.shards.of(kMetaGroup).floors[kMetaGroup];
   held_[kMetaGroup];
@@ -78,7 +81,7 @@ void FloorExchange::EndWait(GroupId group, const std::vector<NodeId>& present) {
 }
 
 void FloorExchange::AskOnly(GroupId group, const std::vector<NodeId>& present) {
-  if (doubts_.contains(group)) only_asked_[group] = present;
+  if (IsInDoubt(group)) only_asked_[group] = present;
 }
 
 // A log that was lost with its disk can win no election, so it must not keep the other logs from winning.
@@ -156,6 +159,11 @@ std::vector<model::Finding> FloorExchange::findings() const {
     all.push_back(health::Found("awaits_replicas", "after a crash, " + some(doubts_.begin()->first, doubts_.size()) +
                                                        " must first hear from nodes " + membership::ListOf(absent_)));
   }
+  if (copied_ && !held_.empty() && !absent_.empty()) {
+    all.push_back(health::Found("awaits_replicas", "the data directory is a copy, so " +
+                                                       some(held_.begin()->first, held_.size()) +
+                                                       " must first hear from nodes " + membership::ListOf(absent_)));
+  }
   if (!lossy_.empty() && context_.executor.Now() < lossy_until_) {
     all.push_back(health::Found("possible_loss",
                                 "a crash may have lost the newest records of " + some(*lossy_.begin(), lossy_.size())));
@@ -197,9 +205,10 @@ void FloorExchange::Tick() {
 
 void FloorExchange::LogWaiting(const std::set<NodeId>& awaited) {
   const char* const why =
-      strict_ ? R"(cluster.restart_check is "strict". If those are lost, start this node with "stamps")"
-              : "a crash may have lost their newest records. If those are lost, see \"If a node does not return\" in "
-                "docs/durability.md";
+      copied_   ? R"(the data directory is a copy. If those are lost, see "A copy waits" in docs/recovery.md)"
+      : strict_ ? R"(cluster.restart_check is "strict". If those are lost, start this node with "stamps")"
+                : "a crash may have lost their newest records. If those are lost, see \"If a node does not return\" in "
+                  "docs/durability.md";
   CHRONIK_LOG(kWarn) << "replicas of this node (" << held_.size() << ") take no part until they have heard from nodes "
                      << membership::ListOf({awaited.begin(), awaited.end()}) << ", because " << why;
 }

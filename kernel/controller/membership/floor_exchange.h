@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // After a start, holds replicas back until the other replicas of their groups have reported their logs: those that may
-// have lost entries in a crash, and with cluster.restart_check = "strict" all. Every node answers such requests,
-// whatever its own setting. Drives raft/floor.h.
+// have lost entries in a crash, and with cluster.restart_check = "strict" or after a copy (copy_check.h) all. Every
+// node answers such requests, whatever its own setting. Drives raft/floor.h.
 #pragma once
 
 #include <map>
@@ -27,7 +27,7 @@ class FloorExchange {
   void HoldPartitions(const metadata::MetadataImage& image);
   // The group's replica may have lost entries in a crash.
   void Request(GroupId group, const raft::Doubt& doubt);
-  bool IsInDoubt(GroupId group) const { return doubts_.contains(group); }
+  bool IsInDoubt(GroupId group) const { return doubts_.contains(group) || (copied_ && held_.contains(group)); }
   // An operator gives up what only absent nodes have. The replicas on these nodes then wait only for each other.
   void EndWait(GroupId group, const std::vector<NodeId>& present);
   void OnPeerUp(NodeId peer);
@@ -55,6 +55,7 @@ class FloorExchange {
   MetadataClient& metadata_;
   const ClusterGuard& guard_;
   bool strict_ = false;
+  bool copied_ = false;  // a reason for `strict_`
   uint64_t run_ = 0;
   std::map<GroupId, raft::LogReports> held_;
   std::map<GroupId, raft::LogReports> released_;       // if `strict_`

@@ -62,6 +62,7 @@ std::vector<uint8_t> Encode(const model::Life& life) {
   out.Put(life.cluster_version);
   PutStamps(out, life.stamps);
   out.Put(life.sink_epoch);
+  out.Put(static_cast<uint8_t>(life.copied));
   return {out.bytes().begin(), out.bytes().end()};
 }
 
@@ -83,6 +84,7 @@ Result<model::Life> Decode(ByteView bytes) {
   life.cluster_version = in.Take<metadata::ClusterVersion>();
   life.stamps = TakeStamps(in);
   life.sink_epoch = in.Take<uint64_t>();
+  life.copied = in.Take<uint8_t>() != 0;
   if (!in.done()) return Error{ErrorCode::kCorrupt, "identity: a damaged file"};
   return life;
 }

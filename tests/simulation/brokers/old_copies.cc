@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "kernel/base/invariant.h"
 #include "kernel/membership/stamp_keeper.h"
 #include "tests/simulation/brokers/identity.h"
 
@@ -22,6 +23,9 @@ bool OldCopies::Copy() {
   slot_ = slot;
   copy_ = c_.disk(slot).inner().Copy();
   life_ = *ReadOrMakeLife(*copy_->Mount(), 0);
+  // chronikd sees this in the ids of its files, which a simulated disk does not have.
+  life_.copied = s_.random().OneIn(2);
+  if (life_.copied) CHRONIK_CHECK(WriteLife(*copy_->Mount(), life_).ok()) << "the copy cannot be marked";
   const Duration age = s_.random().Between(std::chrono::milliseconds(50), std::chrono::seconds(2));
   due_ = s_.Now() + age;
   if (s_.random().Percent(70))
@@ -57,12 +61,12 @@ void OldCopies::Operate() {
   const size_t slot = *slot_;
   if (copy_ && whole_at_ != c_.wipes()) return Stop();
   if (copy_) {
-    if (s_.Now() >= due_ && (strict_ || WitnessesAgainst(slot, life_) == c_.size() - 1)) Restore(slot);
+    if (s_.Now() >= due_ && (!NeedsWitnesses() || WitnessesAgainst(slot, life_) == c_.size() - 1)) Restore(slot);
     return;
   }
-  if (!strict_ && c_.serving(slot) != nullptr && c_.life(slot).incarnation == life_.incarnation)
+  if (NeedsWitnesses() && c_.serving(slot) != nullptr && c_.life(slot).incarnation == life_.incarnation)
     c_.Violate("old copy: broker " + std::to_string(slot + 1) + " serves although every other node knows better");
-  if (c_.Settled() && WitnessesAgainst(slot, c_.life(slot)) == 0) slot_.reset();
+  if (c_.Settled() && !c_.life(slot).copied && WitnessesAgainst(slot, c_.life(slot)) == 0) slot_.reset();
 }
 
 void OldCopies::Stop() {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Copies a running node's disk, and puts the copy back later. An exposed node rejoins with an empty disk.
 //
-// With the strict setting any copy is restored, and the history shows whether a record was lost. Otherwise a copy is
-// restored once every other node has witnessed a later stamp, and the node must then never serve.
+// A copy of the files, which the node notices by itself, is restored at any time, and the history shows whether a
+// record was lost. So is a snapshot of the disk with the strict setting. Otherwise a snapshot is restored once every
+// other node has witnessed a later stamp, and the node must then never serve.
 #pragma once
 
 #include <memory>
@@ -32,6 +33,7 @@ class OldCopies {
   // How many other nodes know a stamp that `life` lacks.
   size_t WitnessesAgainst(size_t slot, const model::Life& life) const;
   void Restore(size_t slot);
+  bool NeedsWitnesses() const { return !strict_ && !life_.copied; }
 
   Cluster& c_;
   Scheduler& s_;
