@@ -5,9 +5,10 @@
 
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/data_directory.h"
+#include "kernel/main/missing_mount.h"
 #include "kernel/main/old_copy.h"
 #include "kernel/main/resources.h"
-#include "kernel/main/store_label.h"
+#include "kernel/main/store_owner.h"
 
 namespace chronik::main {
 
@@ -42,8 +43,11 @@ Status OtherStore::Create(std::optional<host::CheckLevel> level) {
 
 Status OtherStore::Start(const model::Life& life, const stores::Label& known) {
   const std::string& data_dir = setup_.settings.broker.data_dir;
-  const std::optional<StoreOwner> other = FindOtherOwner(settings_.directory, data_dir);
-  if (other && !MayReplaceOwner(*other, data_dir, known.stamp)) return StoreOfOtherOwner(*other, data_dir);
+  CHRONIK_RETURN_IF_ERROR(CheckStoreOwner(settings_.directory, data_dir));
+  // The owner may be out of sight, as in another container.
+  if (DirectoryInUse::IsMarked(settings_.directory))
+    return Error{ErrorCode::kConfig, settings_.directory + " is in use by another node"};
+  if (known.id == 0) CHRONIK_RETURN_IF_ERROR(CheckMounted(settings_.directory));
   MakeWritableIfRestored(settings_.directory, kStoreOwnerFile);
   // An established node may have filled the store under a release that does not record the owner.
   if (!life.established) CHRONIK_RETURN_IF_ERROR(SetStoreOfOldCopyAside(settings_.directory, data_dir));
@@ -52,23 +56,10 @@ Status OtherStore::Start(const model::Life& life, const stores::Label& known) {
   CHRONIK_RETURN_IF_ERROR(path_.Add(logs));
   CHRONIK_RETURN_IF_ERROR(plugin_.Start(log_.sink()));
   CHRONIK_RETURN_IF_ERROR(path_.Check());
-  if (other) CHRONIK_RETURN_IF_ERROR(TakeFrom(*other, known));
   in_use_.emplace(settings_.directory);
   // A full store has to start, so that something can be deleted.
-  const Status recorded = RecordStoreOwner(settings_.directory, data_dir, life.incarnation, known.stamp + 1);
+  const Status recorded = RecordStoreOwner(settings_.directory, data_dir, life.incarnation);
   if (!recorded.ok()) CHRONIK_LOG(kWarn) << recorded.error();
-  return {};
-}
-
-// A data directory that was copied while its node ran lacks the stamps of the later writes. The label is also one ahead
-// after a crash between the two writes of a stamp, but only `owner.stamp` can tell that from a later start.
-Status OtherStore::TakeFrom(const StoreOwner& owner, const stores::Label& known) {
-  const std::string& data_dir = setup_.settings.broker.data_dir;
-  const Result<stores::Label> found = ReadStoreLabel(log_);
-  if (!found.ok()) return found.error();
-  if (owner.stamp > 0 ? stores::IsAhead(*found, known) : *found != known) return StoreOfOtherOwner(owner, data_dir);
-  CHRONIK_LOG(kWarn) << "store '" << settings_.name << "' passes from the data directory " << owner.data_dir
-                     << " to its copy " << data_dir << ". Keep the copy: the original cannot use the store again";
   return {};
 }
 

@@ -14,7 +14,6 @@
 #include "kernel/main/directory_in_use.h"
 #include "kernel/main/path_guard.h"
 #include "kernel/main/setup.h"
-#include "kernel/main/store_owner.h"
 #include "kernel/model/life.h"
 #include "kernel/server/shard.h"
 #include "kernel/stores/store.h"
@@ -37,9 +36,8 @@ class OtherStore {
   void Destroy() { plugin_.Destroy(); }
 
  private:
-  // These three run on `control_`.
+  // These two run on `control_`.
   Status Start(const model::Life& life, const stores::Label& known);
-  Status TakeFrom(const StoreOwner& owner, const stores::Label& known);
   bool CheckPath();
   std::string Failure();
 

@@ -7,11 +7,17 @@
 #include <optional>
 #include <string>
 
-#include "kernel/main/directory_in_use.h"
 #include "kernel/main/identity.h"
 
 namespace chronik::main {
 namespace {
+
+struct StoreOwner {
+  std::string store;
+  std::string data_dir;
+  uint64_t incarnation = 0;
+  friend bool operator==(const StoreOwner&, const StoreOwner&) = default;
+};
 
 std::optional<StoreOwner> ReadStoreOwner(const std::filesystem::path& store) {
   std::ifstream in(store / kStoreOwnerFile);
@@ -19,45 +25,35 @@ std::optional<StoreOwner> ReadStoreOwner(const std::filesystem::path& store) {
   if (!Json::parseFromStream(Json::CharReaderBuilder(), in, &root, nullptr) || !root.isObject() ||
       !root["store"].isString() || !root["data_dir"].isString() || !root["incarnation"].isUInt64())
     return std::nullopt;
-  return StoreOwner{root["store"].asString(), root["data_dir"].asString(), root["incarnation"].asUInt64(),
-                    root["stamp"].isUInt64() ? root["stamp"].asUInt64() : 0};
+  return StoreOwner{root["store"].asString(), root["data_dir"].asString(), root["incarnation"].asUInt64()};
 }
 
 }  // namespace
 
-std::optional<StoreOwner> FindOtherOwner(const std::filesystem::path& store, const std::filesystem::path& data_dir) {
+Status CheckStoreOwner(const std::filesystem::path& store, const std::filesystem::path& data_dir) {
   namespace fs = std::filesystem;
-  std::optional<StoreOwner> owner = ReadStoreOwner(store);
+  const std::optional<StoreOwner> owner = ReadStoreOwner(store);
   std::error_code ignored;
-  if (!owner || !fs::equivalent(owner->store, store, ignored) || fs::equivalent(owner->data_dir, data_dir, ignored) ||
-      !fs::exists(fs::path(owner->data_dir) / "identity.json", ignored))
-    return std::nullopt;
-  return owner;
+  if (!owner || !fs::equivalent(owner->store, store, ignored) || fs::equivalent(owner->data_dir, data_dir, ignored))
+    return {};
+  // An original that this user may not read exists too.
+  std::error_code unreadable;
+  if (!fs::exists(fs::path(owner->data_dir) / "identity.json", unreadable) && !unreadable) return {};
+  return Error{ErrorCode::kConfig,
+               owner->store + " belongs to the data directory " + owner->data_dir + ", not to " + data_dir.string() +
+                   ". Give a copy of a node its own copy of each store. To move a data directory, rename the original"};
 }
 
-bool MayReplaceOwner(const StoreOwner& owner, const std::filesystem::path& data_dir, uint64_t known_stamp) {
-  return known_stamp >= owner.stamp && IsStoreOf(owner.store, data_dir) && !DirectoryInUse::IsMarked(owner.store);
-}
-
-Error StoreOfOtherOwner(const StoreOwner& owner, const std::filesystem::path& data_dir) {
-  return {ErrorCode::kConfig,
-          owner.store + " belongs to the data directory " + owner.data_dir + ", which has used it more recently than " +
-              data_dir.string() +
-              ". Give a copy of a node its own copy of each store. To move a data directory, copy it "
-              "while its node is stopped, or rename the original"};
-}
-
-Status RecordStoreOwner(const std::filesystem::path& store, const std::filesystem::path& data_dir, uint64_t incarnation,
-                        uint64_t stamp) {
+Status RecordStoreOwner(const std::filesystem::path& store, const std::filesystem::path& data_dir,
+                        uint64_t incarnation) {
   std::error_code ignored;
   const StoreOwner owner{std::filesystem::canonical(store, ignored).string(),
-                         std::filesystem::canonical(data_dir, ignored).string(), incarnation, stamp};
+                         std::filesystem::canonical(data_dir, ignored).string(), incarnation};
   if (ReadStoreOwner(store) == owner) return {};
   Json::Value root;
   root["store"] = owner.store;
   root["data_dir"] = owner.data_dir;
   root["incarnation"] = static_cast<Json::UInt64>(incarnation);
-  root["stamp"] = static_cast<Json::UInt64>(stamp);
   return WriteDurably(store / kStoreOwnerFile, Json::writeString(Json::StreamWriterBuilder(), root) + "\n");
 }
 

@@ -88,20 +88,16 @@ class Stores(ClusterTest):
         self.assertEqual(node.terminate(), 0)
         self.assertTrue(contents(self.store) == before, "the store was written to")
 
-    def forget_owner_stamp(self):
-        """Leaves owner.json as release 0.4.0 writes it."""
-        owner = json.loads((self.store / "data/owner.json").read_text())
-        del owner["stamp"]
-        (self.store / "data/owner.json").write_text(json.dumps(owner))
-
-    def test_a_data_directory_that_is_moved_by_copying_takes_its_store_along(self):
+    def test_a_copy_gets_the_store_only_once_the_original_is_renamed(self):
         copy = self.copy_data_directory()
-        verified = ctl(copy, "--config", self.node.root / "stores.toml", "log", "verify")
-        self.assertEqual((verified.returncode, "would take it over" in verified.stderr), (0, True), verified)
-        self.check_serves(copy)
-        self.assertIn("passes from the data directory", copy.log)
+        self.check_is_refused(copy)
+        self.check_serves(self.node)
+        moved = self.copy_data_directory()
+        self.node.data_dir.rename(self.node.root / "former")
+        self.check_serves(moved)
+        (self.node.root / "former").rename(self.node.data_dir)
         self.check_is_refused(self.node)
-        self.check_serves(copy)
+        self.check_serves(moved)
 
     def test_a_backup_leaves_the_store_to_the_original_that_has_run_since(self):
         backup = self.copy_data_directory()
@@ -115,14 +111,13 @@ class Stores(ClusterTest):
         self.node.freeze()
         self.check_is_refused(self.copy_data_directory())
 
-    def test_the_label_exposes_a_backup_if_the_owner_file_does_not(self):
+    def test_a_running_original_that_is_out_of_sight_keeps_its_store(self):
         backup = self.copy_data_directory()
-        self.check_serves(self.node)
-        self.forget_owner_stamp()
+        self.node.start()
+        await_healthy([self.node])
+        (self.store / "data/owner.json").unlink()
         backup.start()
-        await_named(backup, NOT_ITS_STORE)
-        self.assertEqual(backup.terminate(), 0)
-        self.check_serves(self.node)
+        await_named(backup, "is in use by another node")
 
     def test_verify_reports_a_store_that_is_absent_or_of_another_time(self):
         verify = ("--config", self.node.root / "stores.toml", "log", "verify")

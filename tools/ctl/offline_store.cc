@@ -92,19 +92,14 @@ struct OfflineStore::Impl {
   void StartOther(const main::Setup& setup, size_t index, const stores::Catalog& catalog) {
     const config::StoreSettings& settings = setup.settings.stores[index];
     const std::filesystem::path directory = main::InstanceOf(setup.settings, settings).data_dir;
-    const std::string& data_dir = setup.settings.broker.data_dir;
-    const auto other = main::FindOtherOwner(settings.directory, data_dir);
-    if (other && !main::MayReplaceOwner(*other, data_dir, stores::KnownLabel(catalog, settings.name).stamp)) {
-      problem = "store '" + settings.name + "': " + main::StoreOfOtherOwner(*other, data_dir).message;
+    if (const Status owned = main::CheckStoreOwner(settings.directory, setup.settings.broker.data_dir); !owned.ok()) {
+      problem = "store '" + settings.name + "': " + owned.error().message;
       return;
     }
     if (!std::filesystem::is_directory(directory)) {
       problem = "store '" + settings.name + "': there is no log in " + settings.directory;
       return;
     }
-    if (other)
-      Warn(other->store + " belongs to the data directory " + other->data_dir + ", and a broker on " + data_dir +
-           " would take it over. To check a backup, configure its own copy of each store");
     Start(setup.store_plugins[index], settings.plugin, directory);
     const stores::Verdict verdict = Judge(settings.name, catalog);
     if (verdict.state != model::StoreState::kOnline)
