@@ -52,9 +52,20 @@ class Machine:
         that changed. With `random`, some files keep their first unsynced changes."""
         before = {path.relative_to(self.data) for path in self.data.rglob("*") if not path.is_socket()}
         inode = self.data.stat().st_ino
-        self.wipe()
+        self.take_apart(self.data)
         dropped = self.restore_directory(inode, self.data, random)
+        for unsynced in self.state.glob("*.empty"):
+            unsynced.rmdir()
         return dropped, len(before ^ {path.relative_to(self.data) for path in self.data.rglob("*")})
+
+    def take_apart(self, directory):
+        """Empties it. The directories in it are put aside, because a broker takes one with a new inode for a copy."""
+        for path in list(directory.iterdir()):
+            if path.is_dir():
+                self.take_apart(path)
+                path.rename(self.state / f"{path.stat().st_ino}.empty")
+            else:
+                path.unlink()
 
     def restore_directory(self, inode, path, random):
         listing = self.state / f"{inode}.dir"
@@ -62,7 +73,9 @@ class Machine:
         for line in listing.read_text().splitlines() if listing.exists() else ():
             kind, entry, name = line.split(" ", 2)
             if kind == "d":
-                (path / name).mkdir(0o700)
+                empty = self.state / f"{entry}.empty"
+                empty.mkdir(0o700, exist_ok=True)
+                empty.rename(path / name)
                 dropped += self.restore_directory(entry, path / name, random)
             else:
                 dropped += self.restore_file(entry, random)

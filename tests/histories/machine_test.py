@@ -54,9 +54,11 @@ class MachineTest(unittest.TestCase):
                      "create(b'd/kept'); sync_directory(b'd'); c.fsync(create(b'd/unnamed'))\n"
                      "os.unlink(data + b'/removed'); os.rename(data + b'/old', data + b'/new')")
         synced = {"d": False, "d/kept": b"", "removed": b"1", "old": b"2"}
+        inode = (self.machine.data / "d").stat().st_ino
         for changed_names in (4, 0):
             self.assertEqual(self.machine.cut_power(None), (0, changed_names))
             self.assertEqual(self.files(), synced)
+            self.assertEqual((self.machine.data / "d").stat().st_ino, inode)
 
     def test_unsynced_changes_outlive_a_process_and_the_next_one_can_sync_them(self):
         self.execute("put(durable(b'a', b'1'), b'x', 0); put(durable(b'b', b'1'), b'x', 0)")
