@@ -10,7 +10,7 @@ import signal
 import unittest
 
 from chronik_process import deadline_for, wait_until
-from cluster_nodes import ClusterTest, SteadyCluster, Writer, admin, await_healthy, ctl, read_all
+from cluster_nodes import Cluster, ClusterTest, SteadyCluster, Writer, admin, await_healthy, ctl, read_all
 
 NEEDS_OPERATOR = 78
 
@@ -131,7 +131,7 @@ class OldCopies(ClusterTest):
         self.assertEqual(read_all(cluster.addresses, "t"), acked)
 
     def test_copied_files_wait_for_the_node_that_may_know_better(self):
-        with SteadyCluster() as cluster:
+        with Cluster() as cluster:
             acked = self.strand_a_copy(cluster)
             two = cluster.nodes[2]
             two.await_event(lambda: identity(two).get("copied"), 60, "the node has rewritten its identity")
@@ -141,7 +141,7 @@ class OldCopies(ClusterTest):
             self.check_records_return(cluster, acked)
 
     def test_an_operator_ends_the_wait_for_a_lost_node(self):
-        with SteadyCluster() as cluster:
+        with Cluster() as cluster:
             self.strand_a_copy(cluster)
             _, two, three = cluster.nodes.values()
             await_copy_waits(two)
@@ -151,7 +151,7 @@ class OldCopies(ClusterTest):
             self.assertEqual(self.write(cluster), read_all(f"{two.address},{three.address}", "t"))
 
     def test_a_node_that_was_moved_by_copying_is_checked_only_once(self):
-        with SteadyCluster() as cluster:
+        with Cluster() as cluster:
             one, two, _ = cluster.nodes.values()
             cluster.create("t")
             acked = self.write(cluster)
