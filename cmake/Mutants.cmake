@@ -8,6 +8,7 @@ set(CHRONIK_MUTATED_SOURCES
   kernel/cluster/relay.cc
   kernel/controller/cluster_state.cc kernel/controller/main/controller.cc kernel/controller/topics/leader_tracker.cc
   kernel/controller/membership/copy_check.cc kernel/controller/peers/vitals_exchange.cc
+  kernel/controller/membership/floor_exchange.cc
   kernel/groups/copied_offset.cc
   kernel/health/lane_watch.cc
   features/links/pure/copy.cc

@@ -2,7 +2,7 @@
 # kernel's, because retention and compaction delete by them.
 add_subdirectory(restore)
 chronik_library(chronik_undelete
-  SOURCES backup_search.cc coordinator_agent.cc freezer.cc group_offset.cc leader_agent.cc messages.cc offset_lowering.cc
+  SOURCES backup_search.cc coordinator_agent.cc freezer.cc group_offset.cc leader_agent.cc messages.cc
           partition_refill.cc plan.cc refill_entries.cc restore_supervisor.cc service.cc flusher.cc stop_flush.cc
   PUBLIC chronik_broker
   PRIVATE chronik_security)

@@ -28,7 +28,7 @@ struct Order {
     // These go to the leaders of __consumer_offsets, which report on its partitions.
     kListOffsets,
     kRestoreOffsets,  // those of the topic's source, up to `ends`
-    kLowerOffsets,    // to `ends`
+    kLowerOffsets,    // to `ends`; only a node of release 0.5.0 sends it
   };
   Kind kind = Kind::kReport;
   TopicId topic = {};

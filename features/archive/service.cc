@@ -29,7 +29,6 @@ Service::Service(broker::BrokerNode& node)
     : controller_(node.controller()),
       context_(controller_.context()),
       agent_(controller_, node.on(ShardId(0)), freezer_) {
-  controller_.recovery().SetSequel(std::bind_front(&OffsetLowering::Run, &lowering_));
   if (context_.settings.archive.keep_deleted == Duration(0)) return;
   controller_.topics().SetDeleter(
       [this](const TopicId& topic, Duration timeout, Callback<Result<metadata::Effect>> done) {

@@ -17,7 +17,6 @@
 #include "features/archive/flusher.h"
 #include "features/archive/freezer.h"
 #include "features/archive/leader_agent.h"
-#include "features/archive/offset_lowering.h"
 #include "features/archive/requests.h"
 #include "features/archive/restore_supervisor.h"
 #include "kernel/broker/broker_node.h"
@@ -82,7 +81,6 @@ class Service final : public broker::Service, public broker::StopDuty {
   controller::Context& context_;
   Freezer freezer_{controller_};
   LeaderAgent agent_;
-  OffsetLowering lowering_{context_, agent_};
   RestoreSupervisor supervisor_{controller_, agent_};
   Flusher flusher_{controller_, agent_};
 };

@@ -306,7 +306,7 @@ class Decoder {
   // What a peer's disk or memory damaged must not be stored here, where it would count as a healthy copy.
   static Status CheckEntry(const log::Entry& entry) {
     const EntryMeta& meta = entry.meta;
-    if (meta.kind < EntryKind::kNoop || meta.kind > EntryKind::kFreeze) {
+    if (meta.kind < EntryKind::kNoop || meta.kind > EntryKind::kLoss) {
       return Error{ErrorCode::kUnsupportedVersion,
                    "an entry is of kind " + std::to_string(static_cast<uint32_t>(meta.kind)) + ", which is not known"};
     }

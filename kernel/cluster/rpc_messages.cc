@@ -21,6 +21,7 @@ constexpr uint8_t kClaimLeads = 1;
 constexpr uint8_t kClaimReadOnly = 2;
 constexpr uint8_t kClaimReconfiguring = 4;
 constexpr uint8_t kClaimMoveStalled = 8;
+constexpr uint8_t kClaimHasLosses = 16;  // they follow, so this is only for readers that know it
 constexpr size_t kArchiveErrorBytesMax = 1000;
 constexpr uint8_t kStatusReady = 1;
 constexpr uint8_t kStatusShardStuck = 2;
@@ -54,6 +55,20 @@ void PutIds(WireWriter& out, const std::vector<IdType>& ids) {
 template <class IdType>
 void TakeIds(WireReader& in, std::vector<IdType>& ids) {
   for (size_t left = TakeLength(in); left > 0; --left) ids.emplace_back(in.TakeVarint());
+}
+
+void PutClaimedLosses(WireWriter& out, const LogLosses& losses) {
+  out.PutVarint(losses.size());
+  for (const LogLoss& loss : losses) {
+    PutEpoch(out, loss.epoch);
+    out.PutVarint(static_cast<uint64_t>(loss.end.value));
+  }
+}
+
+LogLosses TakeClaimedLosses(WireReader& in) {
+  LogLosses losses(TakeAtMost(in, kLogLossesMax));
+  for (LogLoss& loss : losses) loss = {TakeEpoch(in), Offset(static_cast<int64_t>(TakeAtMost(in, INT64_MAX)))};
+  return losses;
 }
 
 void PutStamp(WireWriter& out, const model::Stamp& stamp) {
@@ -253,11 +268,12 @@ void Write(WireWriter& out, const ClaimsNotice& message) {
       out.Put(uint8_t{0});
       continue;
     }
-    out.Put(static_cast<uint8_t>(kClaimLeads | (claim->read_only ? kClaimReadOnly : 0) |
-                                 (claim->reconfiguring ? kClaimReconfiguring : 0) |
-                                 (claim->move_stalled ? kClaimMoveStalled : 0)));
+    out.Put(static_cast<uint8_t>(
+        kClaimLeads | (claim->read_only ? kClaimReadOnly : 0) | (claim->reconfiguring ? kClaimReconfiguring : 0) |
+        (claim->move_stalled ? kClaimMoveStalled : 0) | (claim->losses.empty() ? 0 : kClaimHasLosses)));
     PutEpoch(out, claim->epoch);
     PutIds(out, claim->in_sync);
+    if (!claim->losses.empty()) PutClaimedLosses(out, claim->losses);
   }
 }
 
@@ -275,6 +291,7 @@ void Read(WireReader& in, ClaimsNotice& message) {
     claim->move_stalled = (flags & kClaimMoveStalled) != 0;
     claim->epoch = TakeEpoch(in);
     TakeIds(in, claim->in_sync);
+    if ((flags & kClaimHasLosses) != 0) claim->losses = TakeClaimedLosses(in);
   }
 }
 

@@ -77,6 +77,9 @@ TEST(RpcMessages, Leadership) {
   const model::LeaderClaim claim{7, {ReplicaId(NodeId(1), 0)}, false, true};
   ExpectBytes(ClaimsNotice{ClaimsNotice::Kind::kFull, 9, {{GroupId(5), claim}, {GroupId(6), std::nullopt}}},
               "01 0900000000000000 02 05 05 07 01 01 06 00");
+  const model::LeaderClaim after_loss{.epoch = 7, .in_sync = {}, .losses = {{6, Offset(300)}}};
+  ExpectBytes(ClaimsNotice{ClaimsNotice::Kind::kFull, 9, {{GroupId(5), after_loss}}},
+              "01 0900000000000000 01 05 11 07 00 01 06 ac02");
   ExpectBytes(model::NodeStatus{true, false, {NodeId(2)}, {{GroupId(5), model::ReplicaFault::kDiskFull}}},
               "01 01 02 01 05 02");
   ExpectBytes(model::NodeStatus{true, false, {}, {}, model::ArchiveCondition{7, 300, "x"}},

@@ -2,6 +2,7 @@
 // One shard's copy of what the controller knows. The shard reads it without locks; Context::Publish changes it.
 #pragma once
 
+#include <map>
 #include <set>
 #include <vector>
 
@@ -25,6 +26,9 @@ struct ClusterState {
   membership::LeaderTable leaders = {};
   std::set<NodeId> connected = {};
   std::set<NodeId> foreign = {};  // peers of other clusters, whose messages are dropped
+  // The losses that the leaders of each partition have announced. They outlast the claims.
+  std::map<GroupId, LogLosses> losses = {};
+  uint64_t losses_version = 0;  // grows with each change of them
 };
 
 }  // namespace chronik::controller

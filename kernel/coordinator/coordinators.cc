@@ -12,6 +12,7 @@ Coordinators::Coordinators(controller::Controller& controller, partition::Transa
       markers_(controller, groups_, marker_writer),
       verifier_(controller, transactions_) {
   controller.OnTopicDeleted([this](const metadata::Topic& topic) { OnTopicDeleted(topic); });
+  controller.leaders().OnLosses([this] { OnLosses(); });
 }
 
 void Coordinators::OnOpening(partition::Partition& partition) {
@@ -47,6 +48,14 @@ void Coordinators::OnTopicDeleted(const metadata::Topic& topic) {
   for (const auto& shard : controller_.context().shards) {
     shard->executor.Post([&hosts = groups_.hosts(shard->id), name = topic.name, id = topic.id] {
       for (const auto& [group, host] : hosts) host->OnTopicDeleted(name, id);
+    });
+  }
+}
+
+void Coordinators::OnLosses() {
+  for (const auto& shard : controller_.context().shards) {
+    shard->executor.Post([&hosts = groups_.hosts(shard->id)] {
+      for (const auto& [group, host] : hosts) host->OnLosses();
     });
   }
 }

@@ -37,6 +37,7 @@ class Coordinators final : public partition::PartitionEvents {
 
  private:
   void OnTopicDeleted(const metadata::Topic& topic);
+  void OnLosses();
 
   controller::Controller& controller_;
   GroupFeatures features_;

@@ -71,6 +71,18 @@ bool AsksForRestoredOffsets(const groups::Request& request, const metadata::Meta
   });
 }
 
+// Leaves out the partitions that this node's metadata does not have yet.
+groups::LogsShortened KnownLosses(const controller::ClusterState& state) {
+  groups::LogsShortened known;
+  for (const auto& [group, losses] : state.losses) {
+    const auto place = state.image->FindGroup(group);
+    if (!place) continue;
+    known.partitions.push_back({state.image->FindTopic(place->topic)->name, place->topic, place->partition.value,
+                                state.leader(group).epoch, losses});
+  }
+  return known;
+}
+
 }  // namespace
 
 GroupHost::GroupHost(controller::Controller& controller, const GroupFeatures& features,
@@ -108,8 +120,25 @@ CoordinatorReplay GroupHost::CreateCoordinator() {
 
 void GroupHost::StartCoordinator() {
   coordinator_->Start(Now());
+  applied_losses_ = 0;
   CarryOut({});
   if (coordinator_->HasOrphans()) DropOrphans();
+  OnLosses();
+}
+
+void GroupHost::OnLosses() {
+  if (serving()) deferred_.Run([this] { ApplyLosses(); });
+}
+
+// Returns false if a loss has to wait, because the disk is full. The coordinator may be unloaded afterwards.
+bool GroupHost::ApplyLosses() {
+  const controller::ClusterState& state = controller_.state(shard_);
+  if (applied_losses_ == state.losses_version) return true;
+  const groups::LogsShortened known = KnownLosses(state);
+  if (partition_->writes_refused() && !coordinator_->HasApplied(known)) return false;
+  if (known.partitions.size() == state.losses.size()) applied_losses_ = state.losses_version;
+  Step(0, known);
+  return true;
 }
 
 // Orphans are offsets of unknown topics. Either the topic was deleted while no coordinator ran, or this node's metadata
@@ -143,8 +172,13 @@ bool GroupHost::Writes(const groups::Request& request) const {
          std::holds_alternative<groups::DeleteShareOffsets>(request);
 }
 
-// The first offset of a transaction waits until the transaction coordinator has verified it.
+// Known losses precede every request. The first offset of a transaction waits until the transaction coordinator has
+// verified it.
 void GroupHost::Serve(groups::Request request, Callback<groups::Response> done) {
+  const uint64_t appended = enqueued();
+  if (!ApplyLosses() && std::holds_alternative<groups::OffsetFetch>(request))
+    return done(groups::Refused(request, GroupError::kCoordinatorNotAvailable));
+  if (!serving() || enqueued() != appended) return Ask(std::move(request), std::move(done));
   if (AsksForRestoredOffsets(request, *controller_.state(shard_).image))
     return done(groups::Refused(request, GroupError::kCoordinatorLoadInProgress));
   const auto* const commit = std::get_if<groups::TxnOffsetCommit>(&request);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The runtime of a group coordinator (kernel/groups/coordinator.h). It adds transactional offsets, drops the offsets of
-// deleted topics, and sends the orders of share groups.
+// deleted topics, applies the losses of partitions, and sends the orders of share groups.
 #pragma once
 
 #include <cstdint>
@@ -38,6 +38,8 @@ class GroupHost final : public CoordinatorRuntime<GroupTraits> {
             PartitionLog partition);
 
   void OnTopicDeleted(const std::string& name, const TopicId& id);
+  // ClusterState::losses has changed.
+  void OnLosses();
   // Ends a transaction that has offsets in this partition. Calls back once that is committed.
   void WriteMarker(const model::TransactionMarker& marker, Callback<std::optional<Error>> done);
 
@@ -53,6 +55,7 @@ class GroupHost final : public CoordinatorRuntime<GroupTraits> {
   void Hold(groups::Output& output) override;
   void Abandon(groups::GroupError code, groups::Output& output) override { coordinator_->Abandon(code, &output); }
 
+  bool ApplyLosses();
   void DropOrphans();
   void SendOrders(groups::ShareOffsetsReply reply, Callback<groups::Response> done);
   std::string MakeUuid();
@@ -64,6 +67,7 @@ class GroupHost final : public CoordinatorRuntime<GroupTraits> {
   const ImageTopics topics_;
   const uint64_t seed_;  // makes member ids differ from those of other hosts
   uint64_t uuids_ = 0;
+  uint64_t applied_losses_ = 0;  // the ClusterState::losses_version that the coordinator has
 };
 
 }  // namespace chronik::coordinator

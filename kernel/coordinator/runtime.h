@@ -164,6 +164,7 @@ class CoordinatorRuntime : public std::enable_shared_from_this<CoordinatorRuntim
   typename Traits::Now Now() const {
     return {executor_.Now(), partition_ ? partition_->AgreedNow() : executor_.WallNow()};
   }
+  uint64_t enqueued() const { return enqueued_; }
   uint64_t committed() const { return committed_; }
 
   Executor& executor_;

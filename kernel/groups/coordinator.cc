@@ -8,6 +8,7 @@
 #include "kernel/groups/consumer_classic_members.h"
 #include "kernel/groups/consumer_protocol.h"
 #include "kernel/groups/core.h"
+#include "kernel/groups/lost_records.h"
 #include "kernel/groups/offset_requests.h"
 
 namespace chronik::groups {
@@ -17,7 +18,8 @@ Coordinator::Coordinator(const Options& options, const Topics& topics, MakeUuid 
       classic_(std::make_unique<ClassicProtocol>(*core_)),
       consumer_(std::make_unique<ConsumerProtocol>(*core_, topics, *classic_)),
       classic_members_(std::make_unique<ConsumerClassicMembers>(*core_, topics, *classic_, *consumer_)),
-      offsets_(std::make_unique<OffsetRequests>(*core_, topics, *classic_, *consumer_)) {
+      offsets_(std::make_unique<OffsetRequests>(*core_, topics, *classic_, *consumer_)),
+      lost_records_(std::make_unique<LostRecords>(*core_, topics, *offsets_)) {
   for (const MakeGroupType& make : types) core_->AddType(make(*core_, topics));
   CHRONIK_CHECK(options.max_offset_metadata_bytes <= kMaxNameBytes) << "offset metadata does not fit its record";
 }
@@ -31,7 +33,7 @@ Status Coordinator::Replay(ByteView key, std::optional<ByteView> value) {
   if (!record) return record.error();
   if (!*record) {
     for (const auto& type : core_->types()) CHRONIK_RETURN_IF_ERROR(type->Replay(key, value));
-    return {};
+    return lost_records_->Replay(key, value);
   }
   core_->Apply(**record);
   const std::string name = std::visit(
@@ -76,7 +78,9 @@ void Coordinator::Start(Now now) {
 
 void Coordinator::TakesRecords(bool takes) { core_->takes_records = takes; }
 
-bool Coordinator::HasOrphans() const { return offsets_->HasOrphans(); }
+bool Coordinator::HasOrphans() const { return offsets_->HasOrphans() || lost_records_->HasOrphans(); }
+
+bool Coordinator::HasApplied(const LogsShortened& request) const { return lost_records_->HasApplied(request); }
 
 // ---- steps ----
 
@@ -124,8 +128,15 @@ void Coordinator::Step(uint64_t token, const Request& request, Now now, Output* 
     }
     void operator()(const FeatureRequest& r) const { self.PassOn(r.type, token, request); }
     void operator()(const Request& other) const { self.PassOn(kShareType, token, other); }
-    void operator()(const TopicDeleted& r) const { self.offsets_->Forget(r); }
-    void operator()(const DropOrphans&) const { self.offsets_->DropOrphans(); }
+    void operator()(const TopicDeleted& r) const {
+      self.offsets_->Forget(r);
+      self.lost_records_->Forget(r.id);
+    }
+    void operator()(const DropOrphans&) const {
+      self.offsets_->DropOrphans();
+      self.lost_records_->DropOrphans();
+    }
+    void operator()(const LogsShortened& r) const { self.lost_records_->Apply(r); }
     void operator()(const Renew& r) const { self.RenewPortion(r.begins, output); }
   };
   std::visit(Visitor{*this, token, request, output}, request);

@@ -32,8 +32,9 @@
 // Not here: rack-aware assignment.
 //
 // Reader's order: request.h, record.h, this file, classic_group.h, classic_protocol.h (joining, leaving, rebalancing),
-// offsets.h, offset_requests.h, consumer_group.h, consumer_protocol.h, reconcile.h, assignor.h, migration.h,
-// consumer_classic_members.h, share_group.h, group_type.h, feature_group.h, core.h, coordinator.cc, renew.cc.
+// offsets.h, offset_requests.h, lost_records.h, consumer_group.h, consumer_protocol.h, reconcile.h, assignor.h,
+// migration.h, consumer_classic_members.h, share_group.h, group_type.h, feature_group.h, core.h, coordinator.cc,
+// renew.cc.
 #pragma once
 
 #include <cstdint>
@@ -122,6 +123,7 @@ class ClassicProtocol;
 class ConsumerClassicMembers;
 class ConsumerProtocol;
 struct Group;
+class LostRecords;
 class OffsetRequests;
 
 class Coordinator {
@@ -138,7 +140,8 @@ class Coordinator {
   void ReplayMarker(ProducerId producer, bool commit);
   void Start(Now now);
 
-  // `token` > 0; 0 for Tick, TopicDeleted, DropOrphans and Renew, which have no answer. Appends to `*output`.
+  // `token` > 0; 0 for Tick, TopicDeleted, DropOrphans, LogsShortened and Renew, which have no answer. Appends to
+  // `*output`.
   void Step(uint64_t token, const Request& request, Now now, Output* output);
   // False: what the next steps append would fail (a full disk). Members of consumer groups that have all they are to
   // have stay, and changes of topics are for later; the others are refused. No other request may be one that writes.
@@ -146,6 +149,8 @@ class Coordinator {
   // After Start: offsets were replayed of topics that Topics does not know. Either these are no more, and a DropOrphans
   // is due, or Topics is behind.
   bool HasOrphans() const;
+  // Whether stepping `request` would change nothing.
+  bool HasApplied(const LogsShortened& request) const;
   // When a Tick is due; nullopt: nothing to wait for.
   std::optional<Instant> next_deadline() const;
   // Answers all requests that wait inside; the end of this object.
@@ -162,6 +167,7 @@ class Coordinator {
   std::unique_ptr<ConsumerProtocol> consumer_;
   std::unique_ptr<ConsumerClassicMembers> classic_members_;
   std::unique_ptr<OffsetRequests> offsets_;
+  std::unique_ptr<LostRecords> lost_records_;
   std::optional<Instant> next_expiry_;
   struct Renewal {
     uint64_t begin = 0;     // records of this order or a later one come after its begin

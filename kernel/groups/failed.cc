@@ -131,6 +131,7 @@ struct Outline {
   Response operator()(const Tick&) const { return HeartbeatReply{}; }
   Response operator()(const TopicDeleted&) const { return HeartbeatReply{}; }
   Response operator()(const DropOrphans&) const { return HeartbeatReply{}; }
+  Response operator()(const LogsShortened&) const { return HeartbeatReply{}; }
   Response operator()(const Renew&) const { return HeartbeatReply{}; }
 };
 

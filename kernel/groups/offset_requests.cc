@@ -11,6 +11,7 @@ namespace chronik::groups {
 namespace {
 
 constexpr int16_t kKnowsGroupErrors = 9;  // the version of OffsetCommit that knows the errors of KIP-848
+constexpr const char* kTopicReplaced = "a topic was replaced";
 
 GroupError CheckEpoch(const ConsumerGroup& group, const std::string& id, int32_t epoch) {
   if (epoch < 0 && group.members.empty()) return GroupError::kNone;  // an admin, or a consumer without a group
@@ -341,12 +342,9 @@ std::optional<CommittedOffset> OffsetRequests::CarriedOver(const PartitionName& 
       std::min(old.offset, ends[index].value), -1, old.metadata, core_.now.wall, std::nullopt, topic->id, true};
 }
 
-// After a failback, a member's position may name other records. A removed member cannot commit that position, and
-// reads the group's offsets when it joins again.
-void OffsetRequests::RestartReaders(Group& group, const std::string& topic) {
+void OffsetRequests::RestartReaders(Group& group, const std::string& topic, const std::string& cause) {
   if (!group.HasMembers() || !group.IsSubscribedTo(topic)) return;
-  if (group.HasMembers())
-    core_.Note(kMemberRemoved, group, "all members must join again, because a topic was replaced");
+  core_.Note(kMemberRemoved, group, "all members must join again, because " + cause);
   if (group.classic() != nullptr) return classic_.RemoveAll(group);
   if (GroupType* const type = core_.FindType(group.TypeName())) return type->RestartMembers(group);
   if (group.consumer() == nullptr) return;
@@ -361,10 +359,10 @@ void OffsetRequests::EraseGone(const IsGone& is_gone, const TopicDeleted* delete
   for (const auto& [name, group] : core_.groups()) names.push_back(name);
   for (const std::string& name : names) {
     Group& group = *core_.Find(name);
-    if (fails_back) RestartReaders(group, deleted->name);
+    if (fails_back) RestartReaders(group, deleted->name, kTopicReplaced);
     for (const auto& [topic, partition] : Gone(group.offsets, is_gone, of_topic)) {
       const auto carried = CarriedOver({topic, partition}, group.offsets.Find({topic, partition}));
-      if (carried) RestartReaders(group, topic);
+      if (carried) RestartReaders(group, topic, kTopicReplaced);
       core_.Emit(OffsetRecord{{name, topic, partition}, std::nullopt});
       if (carried) core_.Emit(OffsetRecord{{name, topic, partition}, carried});
       core_.Split(group);

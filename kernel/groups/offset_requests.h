@@ -35,6 +35,9 @@ class OffsetRequests {
   void DropOrphans();
   // The same for all of one group, pending ones too.
   void EraseAll(Group& group);
+  // Removes all members if any subscribes to the topic, because their positions may name other records now. A removed
+  // member cannot commit its position, and reads the group's offsets when it joins again.
+  void RestartReaders(Group& group, const std::string& topic, const std::string& cause);
 
  private:
   using IsGone = std::function<bool(const std::string& topic, const GroupOffsets::Entry& entry)>;
@@ -43,7 +46,6 @@ class OffsetRequests {
   static std::set<PartitionName> Gone(const GroupOffsets& offsets, const IsGone& is_gone,
                                       const std::string* topic = nullptr);
   void EraseGone(const IsGone& is_gone, const TopicDeleted* deleted = nullptr);
-  void RestartReaders(Group& group, const std::string& topic);
   std::optional<CommittedOffset> CarriedOver(const PartitionName& partition, const GroupOffsets::Entry* entry) const;
   bool IsOrphan(const std::string& topic, const GroupOffsets::Entry& entry) const;
   GroupError Check(const OffsetCommit& request, bool transactional, Group* group);

@@ -52,6 +52,15 @@ void GroupOffsets::Erase(const PartitionName& partition) {
   }
 }
 
+void GroupOffsets::LimitPending(const PartitionName& partition, Offset end) {
+  for (auto& [producer, entries] : pending_) {
+    const auto found = entries.find(partition);
+    if (found == entries.end() || found->second.value.offset <= end.value) continue;
+    found->second.value.offset = end.value;
+    found->second.value.leader_epoch = -1;
+  }
+}
+
 void GroupOffsets::EndTransaction(ProducerId producer, bool commit) {
   const auto found = pending_.find(producer);
   if (found == pending_.end()) return;

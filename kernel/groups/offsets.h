@@ -31,6 +31,8 @@ class GroupOffsets {
   void AddPending(ProducerId producer, const PartitionName& partition, CommittedOffset value, uint64_t order);
   // A tombstone: the committed offset goes, and what open transactions hold for the partition.
   void Erase(const PartitionName& partition);
+  // Lowers the pending offsets of the partition to `end`.
+  void LimitPending(const PartitionName& partition, Offset end);
   void EndTransaction(ProducerId producer, bool commit);
   // A committed one was written anew.
   void Renewed(const PartitionName& partition, uint64_t order) { committed_.at(partition).renewed = order; }

@@ -4,6 +4,7 @@
 
 #include "kernel/groups/coordinator.h"
 #include "kernel/groups/core.h"
+#include "kernel/groups/lost_records.h"
 
 namespace chronik::groups {
 namespace {
@@ -72,7 +73,10 @@ bool Coordinator::RenewGroup(Group& group, uint64_t enough) {
 // One pass after another over all groups, in portions, until one found nothing that only records before the first
 // portion tell. A group may take several batches.
 void Coordinator::RenewPortion(bool begins, Output* output) {
-  if (begins) renewal_ = {core_->NextOrder()};
+  if (begins) {
+    renewal_ = {core_->NextOrder()};
+    lost_records_->Renew();
+  }
   const uint64_t enough = core_->emitted_bytes() + core_->options.renewal_bytes;
   const auto& groups = core_->groups();
   for (auto at = groups.lower_bound(renewal_.next); at != groups.end(); at = groups.lower_bound(renewal_.next)) {

@@ -18,6 +18,7 @@
 
 #include "kernel/base/clock.h"
 #include "kernel/base/ids.h"
+#include "kernel/base/log_loss.h"
 #include "kernel/groups/error.h"
 #include "kernel/groups/record.h"
 #include "kernel/groups/share_types.h"
@@ -429,6 +430,18 @@ struct TopicDeleted {
 // at least as new as when the last of it was committed.
 struct DropOrphans {};
 
+// The losses of partitions, as far as this node knows them; see lost_records.h. Repeating one has no effect.
+struct LogsShortened {
+  struct Partition {
+    std::string topic;
+    TopicId topic_id;
+    int32_t partition = 0;
+    int32_t leader_epoch = -1;  // the present one
+    LogLosses losses;
+  };
+  std::vector<Partition> partitions;
+};
+
 // A portion of what is known is written anew. Repeated, each time once the last is committed, until Output::renewed
 // says that no record before the first portion is needed any more, but for those of transactions that were open then:
 // a group that rebalances, or an offset in a transaction, may have to wait.
@@ -439,11 +452,11 @@ struct Renew {
 // Time has passed; see Coordinator::next_deadline().
 struct Tick {};
 
-using Request =
-    std::variant<Tick, JoinGroup, SyncGroup, Heartbeat, LeaveGroup, OffsetCommit, TxnOffsetCommit, EndTransaction,
-                 OffsetFetch, OffsetDelete, DeleteGroups, ListGroups, DescribeGroups, ConsumerGroupHeartbeat,
-                 ConsumerGroupDescribe, TopicDeleted, DropOrphans, Renew, ShareGroupHeartbeat, ShareGroupDescribe,
-                 ShareOffsets, SharesReported, AlterShareOffsets, DeleteShareOffsets, CopyOffsets, FeatureRequest>;
+using Request = std::variant<Tick, JoinGroup, SyncGroup, Heartbeat, LeaveGroup, OffsetCommit, TxnOffsetCommit,
+                             EndTransaction, OffsetFetch, OffsetDelete, DeleteGroups, ListGroups, DescribeGroups,
+                             ConsumerGroupHeartbeat, ConsumerGroupDescribe, TopicDeleted, DropOrphans, Renew,
+                             ShareGroupHeartbeat, ShareGroupDescribe, ShareOffsets, SharesReported, AlterShareOffsets,
+                             DeleteShareOffsets, CopyOffsets, FeatureRequest, LogsShortened>;
 
 using Response = std::variant<JoinGroupReply, SyncGroupReply, HeartbeatReply, LeaveGroupReply, OffsetCommitReply,
                               EndTransactionReply, OffsetFetchReply, OffsetDeleteReply, DeleteGroupsReply,
@@ -452,8 +465,8 @@ using Response = std::variant<JoinGroupReply, SyncGroupReply, HeartbeatReply, Le
 
 // The same kind of answer, saying that it failed: for a response whose records were not committed.
 Response Failed(const Response& response, GroupError error);
-// The answer to a request that no coordinator took. Tick, TopicDeleted, DropOrphans and Renew have none; what is given
-// for them is of no use.
+// The answer to a request that no coordinator took. Tick, TopicDeleted, DropOrphans, LogsShortened and Renew have none;
+// what is given for them is of no use.
 Response Refused(const Request& request, GroupError error);
 
 }  // namespace chronik::groups

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "kernel/base/ids.h"
+#include "kernel/base/log_loss.h"
 
 namespace chronik::model {
 
@@ -17,6 +18,7 @@ struct LeaderClaim {
   bool reconfiguring = false;  // a change of voters is not committed yet, so the ISR may include a future voter
   bool move_stalled = false;   // a reassignment has made no progress for replica_lag_max
   bool legacy = false;         // from release 0.1.0, which never withdraws a claim
+  LogLosses losses = {};       // for the group coordinators; nodes before release 0.6.0 cannot read them
   friend bool operator==(const LeaderClaim&, const LeaderClaim&) = default;
 };
 

@@ -2,7 +2,7 @@
 chronik_library(chronik_partition
   SOURCES append_times.cc archived_state_loader.cc archiver.cc chunk_scan.cc compaction_progress.cc damage_scanner.cc
           deleted_records.cc expiry_search.cc fetch_operation.cc gap_planner.cc
-          internal_bytes.cc leadership_events.cc linked_log.cc log_cleaner.cc log_compaction.cc log_move.cc log_scrubber.cc log_start.cc
+          internal_bytes.cc leadership_events.cc linked_log.cc log_cleaner.cc log_compaction.cc log_losses.cc log_move.cc log_scrubber.cc log_start.cc
           partition.cc partition_archive.cc partition_manager.cc partition_reader.cc partition_state.cc partition_writer.cc
           partition_series.cc produce_operation.cc published_ends.cc raft_metrics.cc refused_batches.cc remote_replicas.cc
           replica_lifecycle.cc replica_options.cc

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "kernel/base/log.h"
+#include "kernel/partition/log_losses.h"
 #include "kernel/raft/recover.h"
 
 namespace chronik::partition {
@@ -143,6 +144,7 @@ void Partition::OnPendingLost() {
 }
 
 void Partition::OnReady() {
+  RecordLoss(context_);
   replicas_.OnReady();
   archive_.Wake();
   context_.events.OnReady(context_.ref.group);

@@ -9,6 +9,7 @@
 #include "kernel/base/wire.h"
 #include "kernel/partition/entries/copied_log.h"
 #include "kernel/partition/entries/freeze.h"
+#include "kernel/partition/entries/loss.h"
 #include "kernel/partition/gap_planner.h"
 #include "kernel/partition/log_start.h"
 
@@ -19,11 +20,16 @@ constexpr uint8_t kVersionWithManifest = 2;
 constexpr uint8_t kVersionWithShares = 3;
 constexpr uint8_t kVersionWithCopy = 4;
 constexpr uint8_t kVersionWithFreeze = 6;  // retention_state.cc has 5
+constexpr uint8_t kVersionWithLosses = 7;
 
 }  // namespace
 
 Bytes PartitionState::Encode() const {
   WireWriter out;
+  if (!losses_.empty()) {
+    out.Put(kVersionWithLosses);
+    PutLosses(out, losses_);
+  }
   if (frozen_for_ > 0) {
     out.Put(kVersionWithFreeze);
     out.PutRaw(EncodeFreeze(frozen_for_));
@@ -49,6 +55,11 @@ Bytes PartitionState::Encode() const {
 
 Result<PartitionState> PartitionState::Decode(ByteView checkpoint) {
   PartitionState state(Offset(0));
+  if (WireReader head(checkpoint); head.Take<uint8_t>() == kVersionWithLosses) {
+    state.losses_ = TakeLosses(head);
+    if (!head.ok()) return Error{ErrorCode::kCorrupt, "the losses of a checkpoint are malformed"};
+    checkpoint = checkpoint.last(head.left());
+  }
   if (WireReader head(checkpoint); head.Take<uint8_t>() == kVersionWithFreeze) {
     CHRONIK_RETURN_IF_ERROR(state.ApplyFreeze(head.TakeRaw(kFreezeBytes)));
     checkpoint = checkpoint.last(head.left());
@@ -88,6 +99,7 @@ Result<PartitionState::Changes> PartitionState::Apply(const log::Entry& entry, W
   if (kind == raft::EntryKind::kShare) CHRONIK_RETURN_IF_ERROR(shares_.Apply(entry.meta.index, entry.body));
   if (kind == raft::EntryKind::kFreeze) CHRONIK_RETURN_IF_ERROR(ApplyFreeze(entry.body));
   if (kind == raft::EntryKind::kLink) CHRONIK_RETURN_IF_ERROR(ApplyLink(entry));
+  if (kind == raft::EntryKind::kLoss) CHRONIK_RETURN_IF_ERROR(ApplyLoss(entry));
   if (kind == raft::EntryKind::kLogStart) CHRONIK_RETURN_IF_ERROR(ApplyLogStart(entry));
   if (kind == raft::EntryKind::kData) CHRONIK_RETURN_IF_ERROR(ApplyBatch(entry, now));
   if (kind == raft::EntryKind::kGap) {
@@ -135,6 +147,13 @@ Status PartitionState::ApplyLink(const log::Entry& entry) {
   return {};
 }
 
+Status PartitionState::ApplyLoss(const log::Entry& entry) {
+  const auto loss = DecodeLoss(entry.body);
+  if (!loss.ok()) return loss.error();
+  AddLoss(losses_, *loss);
+  return {};
+}
+
 // The new start was committed before its entry was proposed.
 Status PartitionState::ApplyLogStart(const log::Entry& entry) {
   const auto offset = DecodeLogStart(entry.body);
@@ -177,6 +196,7 @@ PartitionState PartitionState::Rewound(Offset log_start, Offset next, std::optio
   state.shares_ = shares_;
   state.shares_.Rewind(next);
   state.frozen_for_ = frozen_for_;
+  state.losses_ = losses_;
   state.copy_ = copy_;
   if (copy_ && copy_->offset > next)
     state.copy_ = {.offset = next, .complete_at = copy_->complete_at, .diverged = copy_->diverged, .kept = copy_->kept};

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The replicated state of a partition, which is a function of its log: the log start offset, the archive's manifest,
-// the producers with their transactions, the share groups, a link's copy, and a freeze. Pure: replicas and the restore
-// both build it by applying entries.
+// the producers with their transactions, the share groups, a link's copy, a freeze, and its losses. Pure: replicas and
+// the restore both build it by applying entries.
 #pragma once
 
 #include <algorithm>
@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "kernel/archive/manifest.h"
+#include "kernel/base/log_loss.h"
 #include "kernel/log/entry.h"
 #include "kernel/partition/entries/copy_state.h"
 #include "kernel/partition/entries/progress_table.h"
@@ -31,7 +32,7 @@ class PartitionState {
   // version:u8 = 1, the log start offset:i64le, the producers. Version 2, of a partition that has been archived, has
   // size:u32le and the manifest before the producers. Version 3 has the share groups, and then a state of version 1
   // or 2. Version 4 has a link's state, and then a state of an earlier version. Version 6 has the body of a kFreeze
-  // entry, and then likewise. Pending batches are left out.
+  // entry, and then likewise. Version 7 has the losses, and then likewise. Pending batches are left out.
   Bytes Encode() const;
   static Result<PartitionState> Decode(ByteView checkpoint);
 
@@ -59,6 +60,7 @@ class PartitionState {
   const std::optional<link::CopyState>& copy() const { return copy_; }
   // The newest attempt to delete the topic that has frozen this partition, or 0; see metadata/deletion_attempt.h.
   uint64_t frozen_for() const { return frozen_for_; }
+  const LogLosses& losses() const { return losses_; }
   // Each replica forgets idle producers by itself.
   records::ProducerStateTable& mutable_producers() { return producers_; }
 
@@ -66,6 +68,7 @@ class PartitionState {
   Status ApplyBatch(const log::Entry& entry, WallTime now);
   Status ApplyFreeze(ByteView body);
   Status ApplyLink(const log::Entry& entry);
+  Status ApplyLoss(const log::Entry& entry);
   Status ApplyLogStart(const log::Entry& entry);
   Result<Changes> ApplyArchive(const log::Entry& entry);
 
@@ -75,6 +78,7 @@ class PartitionState {
   share::ProgressTable shares_;
   std::optional<link::CopyState> copy_;
   uint64_t frozen_for_ = 0;
+  LogLosses losses_;
   Offset producers_end_;  // batches below are in producers_, pending ones included
 };
 

@@ -12,6 +12,7 @@
 
 #include <random>
 #include "kernel/partition/entries/freeze.h"
+#include "kernel/partition/entries/loss.h"
 #include "kernel/partition/log_start.h"
 #include "kernel/partition/partition_state.h"
 #include "kernel/records/assign.h"
@@ -102,6 +103,22 @@ TEST(PartitionState, TheNewestFreezeOutlastsCheckpointsAndAForcedRecovery) {
   EXPECT_EQ(checkpoint.text(), "\6\1\3\0\0\0\0\0\0\0"s + thawed);
   EXPECT_EQ(PartitionState::Decode(checkpoint)->frozen_for(), 3U);
   EXPECT_EQ(frozen.Rewound(Offset(0), Offset(0), std::nullopt).frozen_for(), 3U);
+  for (size_t size = 0; size < checkpoint.size(); ++size)
+    EXPECT_FALSE(PartitionState::Decode(checkpoint.Slice(0, size)).ok()) << size;
+}
+
+TEST(PartitionState, TheLatestLossesOutlastCheckpointsAndAForcedRecovery) {
+  StateLog log;
+  LogLosses expected;
+  for (int32_t epoch = 1; epoch <= 20; ++epoch) {
+    const LogLoss loss{epoch, Offset(0)};
+    for (int copy = 0; copy < 2; ++copy) log.Add(raft::EntryKind::kLoss, EncodeLoss(loss));
+    if (epoch > 4) expected.push_back(loss);
+  }
+  const PartitionState state = Replayed(log.entries);
+  const Bytes checkpoint = state.Encode();
+  EXPECT_EQ(PartitionState::Decode(checkpoint)->losses(), expected);
+  EXPECT_EQ(state.Rewound(Offset(0), Offset(0), std::nullopt).losses(), expected);
   for (size_t size = 0; size < checkpoint.size(); ++size)
     EXPECT_FALSE(PartitionState::Decode(checkpoint.Slice(0, size)).ok()) << size;
 }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "kernel/base/mutation.h"
+#include "kernel/partition/log_losses.h"
 
 namespace chronik::partition {
 namespace {
@@ -115,6 +116,7 @@ void ReplicaSet::LookWhoIsInSync() {
   move_stalled_ = stalled;
   model::LeaderClaim claim{leader().epoch, std::move(followers), false, reconfiguring, stalled};
   claim.in_sync.push_back(self_);
+  claim.losses = LossesToAnnounce(context_);
   std::set<NodeId> nodes;  // one node may be two members while its new generation replaces the old
   for (const ReplicaId member : claim.in_sync) nodes.insert(member.node());
   led_metrics_->SetInSync(nodes.size());
@@ -181,7 +183,9 @@ bool ReplicaSet::MayQuiesce() const {
 
 void ReplicaSet::OnReadOnly() {
   claimed_ = true;
-  context_.events.OnLeading(context_.ref.group, {leader().epoch, {self_}, true});
+  context_.events.OnLeading(
+      context_.ref.group,
+      {.epoch = leader().epoch, .in_sync = {self_}, .read_only = true, .losses = LossesToAnnounce(context_)});
 }
 
 void ReplicaSet::OnSoftState(const raft::SoftState& state) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "kernel/raft/floor.h"
 #include "kernel/raft/quorum.h"
 
 namespace chronik::planner {
@@ -13,6 +14,16 @@ std::string NodesOf(const std::vector<ReplicaId>& replicas) {
   std::string out;
   for (const ReplicaId replica : replicas) out += (out.empty() ? "" : ", ") + std::to_string(replica.node().value);
   return out.empty() ? "none" : out;
+}
+
+// Logs are compared as in an election: a longer one of an older term has only uncommitted entries more.
+Status CheckOthers(const RecoveryRequest& request, const Survivor& survivor) {
+  if (!request.not_compared.empty())
+    return Error{ErrorCode::kOverloaded, request.not_compared + ". Ask again; if it is beyond repair, stop it first"};
+  if (raft::IsUpToDate(survivor.last, request.best_other.last)) return {};
+  return Error{ErrorCode::kEligibleLeadersNotAvailable,
+               "node " + std::to_string(request.best_other.node.value) +
+                   " has more of it than this one. Recover it there, or stop that node"};
 }
 
 }  // namespace
@@ -40,19 +51,22 @@ Status CheckRecovery(const RecoveryRequest& request, const Survivor& survivor) {
             "has to be stopped first. A replica whose store is offline counts until `store replace`. If a node "
             "warns with awaits_replicas, run this command there"};
   }
-  if (request.accept_loss) return {};
+  if (request.accept_loss) return CheckOthers(request, survivor);
   const bool joining = request.learner_may_recover && members.empty() && !request.present.empty();
   const auto is_self = [&request](ReplicaId member) { return member.node() == request.self; };
   if (!joining && std::none_of(left.begin(), left.end(), is_self))
     return Error{ErrorCode::kEligibleLeadersNotAvailable, who + "; this node is not among them"};
+  const Status best = CheckOthers(request, survivor);
+  const std::string objection = best.ok() ? "" : ". But " + best.error().message;
   // `chronikctl recover` reads the figures from this text, also from brokers of earlier releases.
   return Error{ErrorCode::kInvalidArgument,
                who + ". The replica on this node would go on alone" +
                    (survivor.from_archive ? " from its archive" : "") + ", with entries up to " +
-                   std::to_string(survivor.last_index.value) + " and offsets below " +
-                   std::to_string(survivor.log_end_offset.value) +
+                   std::to_string(survivor.last.index.value) + " of term " + std::to_string(survivor.last.term.value) +
+                   " and offsets below " + std::to_string(survivor.log_end_offset.value) +
                    "; what only the others have is lost for good, acknowledged or not. If several are left, recover "
-                   "the one that has most, and no other. To do it, say accept_loss (--accept-loss)"};
+                   "the one that has most, and no other. To do it, say accept_loss (--accept-loss)" +
+                   objection};
 }
 
 // The other replicas must be stopped because an empty replica cannot tell whether they have data.

@@ -5,6 +5,7 @@
 
 #include "kernel/base/mutation.h"
 #include "kernel/raft/core.h"
+#include "kernel/raft/recover.h"
 
 namespace chronik::raft {
 namespace {
@@ -71,6 +72,7 @@ std::vector<NodeId> NewestVoters(const LogReport& own, const LogReports& reports
 void RaftGroup::Impl::OnFloor(const Floor& floor) {
   if (floor_) {
     if (IsUpToDate(*floor_, floor.last)) floor_ = floor.last;
+    if (MayHaveLostEntries(hard_.term, floor.term)) BecomeFollower(floor.term, ReplicaId{});
     return;
   }
   floor_ = CHRONIK_MUTANT(floor_is_ignored) ? EntryId{} : floor.last;

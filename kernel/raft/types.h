@@ -22,6 +22,7 @@ enum class EntryKind : uint32_t {
   kLink = 8,           // the state of a copy from another cluster (copy_state.h); likewise
   kGap = 9,      // in the place of committed entries that compaction has removed (log/gap.h); from cluster version 4 on
   kFreeze = 10,  // the partition takes no records while its topic is deleted (freeze.h); from cluster version 5 on
+  kLoss = 11,    // the log may have become shorter just before (loss.h); from cluster version 6 on
 };
 
 // Whether clients cause entries of this kind at their own rate, although these have no offsets. Such an entry is

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "kernel/base/mutation.h"
+#include "kernel/raft/recover.h"
 #include "kernel/records/batch.h"
 #include "kernel/replica/replica.h"
 
@@ -45,6 +46,8 @@ void Replica::RequestFirstFloor() {
   if (!in_doubt_ || in_doubt_->requested) return;
   CHRONIK_CHECK(options_.request_floor) << "group " << options_.group << " has deferred syncs, and cannot get a floor";
   options_.raft.awaits_floor |= configuration() != raft::Configuration{{options_.raft.self}, {}};
+  if (!options_.raft.awaits_floor && !CHRONIK_MUTANT(power_cut_leaves_groups_ahead))
+    opened_.bounds.hard_state.term = raft::TermAfterLoss(in_doubt_->doubt.term);
   in_doubt_->requested = executor_.Now();
   options_.request_floor(in_doubt_->doubt);
 }

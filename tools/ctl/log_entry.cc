@@ -9,6 +9,7 @@
 #include "kernel/metadata/command.h"
 #include "kernel/partition/entries/copy_state.h"
 #include "kernel/partition/entries/freeze.h"
+#include "kernel/partition/entries/loss.h"
 #include "kernel/partition/entries/progress_table.h"
 #include "kernel/raft/configuration.h"
 #include "kernel/records/record_scanner.h"
@@ -29,6 +30,7 @@ const char* KindName(raft::EntryKind kind) {
     case raft::EntryKind::kLink: return "link";
     case raft::EntryKind::kGap: return "gap";
     case raft::EntryKind::kFreeze: return "freeze";
+    case raft::EntryKind::kLoss: return "loss";
   }
   return "unknown";
 }
@@ -242,6 +244,10 @@ std::optional<std::string> WhatIsDamaged(const log::Entry& entry, const Expected
   if (meta.kind == raft::EntryKind::kFreeze) {
     const auto attempt = partition::DecodeFreeze(entry.body);
     if (!attempt.ok()) return attempt.error().message;
+  }
+  if (meta.kind == raft::EntryKind::kLoss) {
+    const auto loss = partition::DecodeLoss(entry.body);
+    if (!loss.ok()) return loss.error().message;
   }
   if (meta.kind == raft::EntryKind::kCommand && is_metadata) {
     const auto command = metadata::DecodeCommand(entry.body);

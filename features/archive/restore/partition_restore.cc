@@ -128,7 +128,8 @@ class PartitionRestore {
       if (entry.meta.kind == raft::EntryKind::kData) {
         if (source_.undone.contains(entry.meta.base_offset)) CHRONIK_RETURN_IF_ERROR(TurnIntoAbort(entry));
         CHRONIK_RETURN_IF_ERROR(Replay(entry));
-      } else if (entry.meta.is_gap() || (entry.meta.kind == raft::EntryKind::kLink && copies_)) {
+      } else if (entry.meta.is_gap() || entry.meta.kind == raft::EntryKind::kLoss ||
+                 (entry.meta.kind == raft::EntryKind::kLink && copies_)) {
         CHRONIK_RETURN_IF_ERROR(state_.Apply(entry, target_.now));
       } else {
         entry = {{entry.meta.index, entry.meta.term, entry.meta.base_offset}, -1, {}};

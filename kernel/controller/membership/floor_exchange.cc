@@ -7,10 +7,12 @@
 
 #include "kernel/base/gather.h"
 #include "kernel/base/log.h"
+#include "kernel/base/mutation.h"
 #include "kernel/cluster/rpc.h"
 #include "kernel/controller/membership/copy_check.h"
 #include "kernel/health/conditions.h"
 #include "kernel/membership/bootstrap.h"
+#include "kernel/raft/recover.h"
 
 namespace chronik::controller {
 namespace {
@@ -130,13 +132,16 @@ std::optional<raft::Floor> FloorExchange::FloorOf(GroupId group, const raft::Log
   return raft::Resolves(reports, doubt) ? std::optional(raft::ResolvedFloor(reports, doubt)) : std::nullopt;
 }
 
-void FloorExchange::NotePossibleLoss(GroupId group, const raft::LogReports& reports) {
+// The gap in the terms tells the next leader of the loss.
+void FloorExchange::NotePossibleLoss(GroupId group, const raft::LogReports& reports, raft::Floor& floor) {
   const auto doubt = doubts_.extract(group);
   const auto place = context_.state().image->FindGroup(group);
   if (doubt.empty() || !place) return;
   const metadata::TopicPtr topic = context_.state().image->FindTopic(place->topic);
   const size_t voters = topic->partitions[static_cast<size_t>(place->partition.value)].Voters().size();
   if (!raft::MayHaveLostCommitted(reports, doubt.mapped(), voters)) return;
+  if (!CHRONIK_MUTANT(power_cut_leaves_groups_ahead))
+    floor.term = std::max(floor.term, raft::TermAfterLoss(std::max(doubt.mapped().term, floor.last.term)));
   if (context_.executor.Now() >= lossy_until_) lossy_.clear();
   lossy_until_ = context_.executor.Now() + kLossShownFor;
   if (!lossy_.insert(group).second) return;
@@ -176,8 +181,8 @@ void FloorExchange::Tick() {
   std::set<NodeId> awaited;
   for (auto held = held_.begin(); held != held_.end();) {
     const auto& [group, reports] = *held;
-    if (const auto floor = FloorOf(group, reports)) {
-      NotePossibleLoss(group, reports);
+    if (auto floor = FloorOf(group, reports)) {
+      NotePossibleLoss(group, reports, *floor);
       only_asked_.erase(group);
       Release(group, *floor);
       auto released = held_.extract(held++);

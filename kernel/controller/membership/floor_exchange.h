@@ -42,7 +42,7 @@ class FloorExchange {
   void Tick();
   std::optional<std::vector<NodeId>> OthersOf(GroupId group, const raft::LogReports& reports) const;
   std::optional<raft::Floor> FloorOf(GroupId group, const raft::LogReports& reports) const;
-  void NotePossibleLoss(GroupId group, const raft::LogReports& reports);
+  void NotePossibleLoss(GroupId group, const raft::LogReports& reports, raft::Floor& floor);
   std::string PartitionName(GroupId group) const;
   void AskOnly(GroupId group, const std::vector<NodeId>& present);
   void Release(GroupId group, const raft::Floor& floor);

@@ -2,6 +2,7 @@
 #include "kernel/controller/topics/forced_recovery.h"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -13,18 +14,13 @@
 #include "kernel/metadata/topic_name.h"
 #include "kernel/partition/archived_state_loader.h"
 #include "kernel/planner/recovery.h"
+#include "kernel/raft/floor.h"
 #include "kernel/raft/quorum.h"
 
 namespace chronik::controller {
 namespace {
 
 constexpr std::chrono::seconds kRecoveredElectionTimeout{10};
-
-Status CheckReplica(const replica::Replica& replica, const planner::RecoveryRequest& request) {
-  const raft::RaftGroup* const raft = replica.raft();
-  if (raft == nullptr) return Error{ErrorCode::kOverloaded, "the replica is starting"};
-  return planner::CheckRecovery(request, {raft->configuration(), raft->last_index(), replica.log_end_offset()});
-}
 
 Error NoneLeadsYet() { return {ErrorCode::kTimedOut, "the replicas were told to go on, and none leads yet"}; }
 
@@ -35,12 +31,28 @@ cluster::LogEnd EndOf(const replica::Replica& replica) {
                   cluster::LogEnd{applied.term, applied.index});
 }
 
+Status CheckReplica(const replica::Replica& replica, const planner::RecoveryRequest& request) {
+  const raft::RaftGroup* const raft = replica.raft();
+  if (raft == nullptr) return Error{ErrorCode::kOverloaded, "the replica is starting"};
+  const cluster::LogEnd end = EndOf(replica);
+  return planner::CheckRecovery(request, {raft->configuration(), {end.index, end.term}, replica.log_end_offset()});
+}
+
 void AddLogEnd(GroupId group, const replica::Replica& replica, cluster::LogEndsResponse& out) {
   if (replica.failed()) {
     out.failed.push_back(group);
   } else if (replica.raft() != nullptr) {
     out.ends[group] = EndOf(replica);
   }
+}
+
+// A failed replica cannot go on, so it counts as empty.
+Result<planner::OtherCopy> CopyIn(const Result<cluster::LogEndsResponse>& response, NodeId node, GroupId group) {
+  if (response.ok() && std::ranges::count(response->failed, group) != 0) return planner::OtherCopy{node};
+  if (response.ok() && response->ends.contains(group))
+    return planner::OtherCopy{node, {response->ends.at(group).index, response->ends.at(group).term}};
+  return Error{ErrorCode::kOverloaded, NameOf(node) + " does not say whether it has more of it: " +
+                                           (response.ok() ? "its replica is not open" : response.error().message)};
 }
 
 // On the partition's shard.
@@ -55,8 +67,8 @@ Status RecoverLocally(partition::Partition* partition, const planner::RecoveryRe
 Status RecoverFromArchive(partition::Partition& partition, const planner::RecoveryRequest& request,
                           const partition::PartitionState& archived) {
   const archive::Position end = archived.manifest().end;
-  CHRONIK_RETURN_IF_ERROR(
-      planner::CheckRecovery(request, {partition.replica().raft()->configuration(), end.index, end.offset, true}));
+  CHRONIK_RETURN_IF_ERROR(planner::CheckRecovery(
+      request, {partition.replica().raft()->configuration(), {end.index, end.term}, end.offset, true}));
   return partition.RecoverFromArchive(archived);
 }
 
@@ -159,7 +171,6 @@ void ForcedRecovery::Recover(const std::string& topic, PartitionId index, bool a
   const GroupId group = assignment.group;
   if (context_.state().HasLiveLeader(group))
     return done(Error{ErrorCode::kElectionNotNeeded, NameOf(context_.state().leader(group).leader) + " leads it"});
-  done = WithSequel(group, std::move(done));
   if (AwaitsAbsentVoters(topic, assignment)) return EndWait(group, assignment.Holders(), accept_loss, std::move(done));
   planner::RecoveryRequest request{context_.self(), {}, accept_loss};
   for (const NodeId node : assignment.Holders()) {
@@ -167,8 +178,52 @@ void ForcedRecovery::Recover(const std::string& topic, PartitionId index, bool a
   }
   // A learner, or an empty replica, may go on only if the partition is assigned to nobody else.
   request.learner_may_recover = assignment.replicas == std::vector{context_.self()} && request.present.size() == 1;
+  std::string advice = planner::HowToRestartEmpty(assignment, request);
+  auto on_compared = [this, group, request, compares_archive, advice = std::move(advice),
+                      done = std::move(done)](const Result<planner::OtherCopy>& best) mutable {
+    if (context_.stopping()) return done(ShuttingDown());
+    if (best.ok()) {
+      request.best_other = *best;
+    } else {
+      request.not_compared = best.error().message;
+    }
+    if (request.best_other.last != raft::EntryId{}) advice.clear();  // the partition need not begin again empty
+    RecoverOnShard(group, request, compares_archive, std::move(advice), std::move(done));
+  };
+  FindBestOther(group, request.present, std::move(on_compared));
+}
+
+// The recovery leaves the other survivors behind, so each of them is asked for the end of its log first.
+void ForcedRecovery::FindBestOther(GroupId group, const std::vector<ReplicaId>& present,
+                                   Callback<Result<planner::OtherCopy>> done) {
+  using Answer = std::optional<Result<planner::OtherCopy>>;
+  std::vector<NodeId> others;
+  for (const ReplicaId member : present) {
+    if (member.node() != context_.self()) others.push_back(member.node());
+  }
+  auto choose = [done = std::move(done)](const std::vector<Answer>& answers) mutable {
+    planner::OtherCopy best;
+    for (const Answer& answer : answers) {
+      const Result<planner::OtherCopy>& copy = answer.value();
+      if (!copy.ok()) return done(copy.error());
+      if (raft::IsUpToDate(copy->last, best.last)) best = *copy;
+    }
+    done(best);
+  };
+  GatherAll<Answer>(others.size(), std::move(choose), [&](size_t i, Callback<Answer> slot) {
+    cluster::Call<cluster::LogEndsResponse>(
+        context_.calls, others[i], cluster::Method::kLogEnds, cluster::FailoverRequest{{group}, {}},
+        context_.settings.rpc_timeout,
+        [group, node = others[i], slot = std::move(slot)](const Result<cluster::LogEndsResponse>& response) mutable {
+          slot(CopyIn(response, node, group));
+        });
+  });
+}
+
+void ForcedRecovery::RecoverOnShard(GroupId group, const planner::RecoveryRequest& request, bool compares_archive,
+                                    std::string advice, LeaderCallback done) {
   const int32_t epoch = context_.state().leader(group).epoch;
-  auto on_recovered = [this, group, epoch, advice = planner::HowToRestartEmpty(assignment, request),
+  auto on_recovered = [this, group, epoch, advice = std::move(advice),
                        done = std::move(done)](const Status& status) mutable {
     if (status.ok()) return AwaitLeadership(group, epoch, std::move(done));
     const bool no_data = status.error().code == ErrorCode::kEligibleLeadersNotAvailable;
@@ -180,13 +235,6 @@ void ForcedRecovery::Recover(const std::string& topic, PartitionId index, bool a
                    const bool compares = compares_archive && IsSurvivorWithArchive(shard.Find(group), request);
                    (compares ? RecoverFromLongerCopy : RecoverWithArchive)(shard, group, request, std::move(answer));
                  });
-}
-
-ForcedRecovery::LeaderCallback ForcedRecovery::WithSequel(GroupId group, LeaderCallback done) {
-  return [this, group, done = std::move(done)](const Result<model::LeaderInfo>& leader) mutable {
-    if (!leader.ok() || !sequel_) return done(leader);
-    sequel_(group, [leader, done = std::move(done)]() mutable { done(leader); });
-  };
 }
 
 bool ForcedRecovery::LacksMinority(const std::vector<NodeId>& voters) const {
@@ -323,17 +371,10 @@ void ForcedRecovery::RecoverGroups(const cluster::FailoverRequest& request) {
     } else if (const auto place = image->FindGroup(group)) {
       const metadata::Partition& assignment = image->FindTopic(place->topic)->partitions[place->partition.value];
       for (const NodeId node : survivors) recovery.present.push_back(image->MemberOf(assignment, node));
-      const partition::ShardState& shard = context_.shards.of(group);
-      auto recover = [&shard, group, recovery, forget_lost_leader](auto answer) {
-        partition::Partition* const partition = shard.Find(group);
+      context_.shards.Post(group, [recovery, forget_lost_leader](partition::Partition* partition) {
         if (partition != nullptr) forget_lost_leader(partition->replica(), partition->replica());
-        answer(RecoverLocally(partition, recovery));
-      };
-      auto on_recovered = [this, group, epoch = context_.state().leader(group).epoch](const Status& recovered) {
-        if (recovered.ok() && !context_.stopping())
-          AwaitLeadership(group, epoch, WithSequel(group, [](const auto&) {}));
-      };
-      CallOn<Status>(shard.executor, context_.executor, std::move(on_recovered), std::move(recover));
+        static_cast<void>(RecoverLocally(partition, recovery));
+      });
     }
   }
 }

@@ -3,15 +3,15 @@
 // (kernel/raft/recover.cc). The new leader then adds the other replicas as it would after any lost disk.
 #pragma once
 
-#include <functional>
 #include <string>
-#include <utility>
+#include <vector>
 
 #include "kernel/cluster/rpc_messages.h"
 #include "kernel/controller/membership/floor_exchange.h"
 #include "kernel/controller/membership/metadata_client.h"
 #include "kernel/controller/membership/peer_directory.h"
 #include "kernel/controller/topics/leader_waiters.h"
+#include "kernel/planner/recovery.h"
 
 namespace chronik::controller {
 
@@ -24,11 +24,8 @@ class ForcedRecovery {
 
   // This node's replica goes on as the only voter, and the records that it lacks are lost. Calls back once it leads.
   // kElectionNotNeeded: there is a leader, or a majority that can elect one. kInvalidArgument: `accept_loss` is not
-  // set, and the message says what would be lost.
+  // set, and the message says what would be lost. kPolicyViolation: a connected node has more of it.
   void RecoverPartition(const std::string& topic, PartitionId index, bool accept_loss, LeaderCallback done);
-  // Lets a layer above deal with the loss of each recovered partition, before RecoverPartition calls back.
-  using Sequel = std::function<void(GroupId, Task done)>;
-  void SetSequel(Sequel sequel) { sequel_ = std::move(sequel); }
   // As RecoverPartition, for the metadata group.
   void RecoverMetadata(bool accept_loss, LeaderCallback done);
 
@@ -45,7 +42,9 @@ class ForcedRecovery {
  private:
   void Recover(const std::string& topic, PartitionId index, bool accept_loss, bool compares_archive,
                LeaderCallback done);
-  LeaderCallback WithSequel(GroupId group, LeaderCallback done);
+  void FindBestOther(GroupId group, const std::vector<ReplicaId>& present, Callback<Result<planner::OtherCopy>> done);
+  void RecoverOnShard(GroupId group, const planner::RecoveryRequest& request, bool compares_archive, std::string advice,
+                      LeaderCallback done);
   bool LacksMinority(const std::vector<NodeId>& voters) const;
   bool AwaitsAbsentVoters(const std::string& topic, const metadata::Partition& assignment) const;
   void EndWait(GroupId group, const std::vector<NodeId>& members, bool accept_loss, LeaderCallback done);
@@ -61,7 +60,6 @@ class ForcedRecovery {
   const PeerDirectory& peers_;
   LeaderWaiters& waiters_;
   FloorExchange& floors_;
-  Sequel sequel_;
 };
 
 }  // namespace chronik::controller

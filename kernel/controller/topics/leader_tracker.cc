@@ -7,11 +7,21 @@
 #include "kernel/base/activity.h"
 #include "kernel/base/mutation.h"
 #include "kernel/cluster/rpc.h"
+#include "kernel/partition/entries/loss.h"
 
 namespace chronik::controller {
 namespace {
 
 constexpr std::chrono::seconds kClaimsHeartbeatInterval{1};
+
+// A deposed leader's losses have happened too, so the lists of all claims are merged.
+void NoteLosses(ClusterState& state, GroupId group, const LogLosses& claimed) {
+  if (claimed.empty()) return;
+  LogLosses& known = state.losses[group];
+  const LogLosses before = known;
+  for (const LogLoss& loss : claimed) partition::AddLoss(known, loss);
+  if (known != before) ++state.losses_version;
+}
 
 }  // namespace
 
@@ -114,11 +124,20 @@ void LeaderTracker::SendAll(NodeId to) {
 }
 
 void LeaderTracker::Send(NodeId to, Kind kind, const Claims& claims) {
-  if (guard_.RevisionOf(to) > 0)
-    return context_.calls.Notify(to, cluster::Topic::kClaims,
-                                 cluster::Encode(cluster::ClaimsNotice{kind, sequence_, claims}));
+  if (guard_.RevisionOf(to) > 0) {
+    cluster::ClaimsNotice notice{kind, sequence_, claims};
+    for (auto& [group, claim] : notice.claims) {
+      if (claim && !claim->losses.empty() && !ReadsLosses(to)) claim->losses.clear();
+    }
+    return context_.calls.Notify(to, cluster::Topic::kClaims, cluster::Encode(notice));
+  }
   if (kind == Kind::kRequest) return context_.calls.Notify(to, cluster::Topic::kLeaders, {});
   SendLegacy(to, claims);
+}
+
+bool LeaderTracker::ReadsLosses(NodeId peer) const {
+  return context_.state().image->cluster_version() >= partition::kLossEntryVersion ||
+         guard_.SupportedVersions()[peer] >= partition::kLossEntryVersion;
 }
 
 void LeaderTracker::SendLegacy(NodeId to, const Claims& claims) {
@@ -169,11 +188,15 @@ void LeaderTracker::OnLegacyClaim(NodeId from, GroupId group, int32_t epoch, con
 void LeaderTracker::Apply(NodeId from, Claims claims, bool replace) {
   std::erase_if(claims, [this](const auto& change) { return context_.state().image->IsDeleted(change.first); });
   const auto shared = std::make_shared<const Claims>(std::move(claims));
+  const uint64_t losses_version = context_.state().losses_version;
   context_.Publish([from, shared, replace](ClusterState& state) {
     if (replace) state.leaders.WithdrawAll(from);
-    for (const auto& [group, claim] : *shared)
+    for (const auto& [group, claim] : *shared) {
       claim ? state.leaders.Set(from, group, *claim) : state.leaders.Withdraw(from, group);
+      if (claim) NoteLosses(state, group, claim->losses);
+    }
   });
+  if (on_losses_ && context_.state().losses_version != losses_version) on_losses_();
   for (const auto& [group, claim] : *shared) {
     if (!claim) continue;
     waiters_.OnElected(group, {from, claim->epoch});
@@ -188,7 +211,10 @@ void LeaderTracker::OnTopicDeleted(const metadata::Topic& topic) {
     if (table().ClaimOf(context_.self(), partition.group) != nullptr) --metrics_.led();
   }
   context_.Publish([groups](ClusterState& state) {
-    for (const GroupId group : groups) state.leaders.Forget(group);
+    for (const GroupId group : groups) {
+      state.leaders.Forget(group);
+      state.losses.erase(group);
+    }
   });
   for (const GroupId group : groups) waiters_.OnSettled(group, {});
 }

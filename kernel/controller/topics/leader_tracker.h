@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "kernel/base/timer.h"
 #include "kernel/cluster/rpc_messages.h"
@@ -41,6 +42,8 @@ class LeaderTracker final : public partition::PartitionEvents {
   void AwaitReady(std::set<GroupId> groups, Duration timeout, Callback<Status> done);
   // For the start of a standalone node, which serves the other partitions if some are read-only or corrupt.
   void AwaitStartup(std::set<GroupId> groups, Callback<Status> done);
+  // Before Start. `listener` runs after ClusterState::losses has changed.
+  void OnLosses(Task listener) { on_losses_ = std::move(listener); }
   LeaderWaiters& waiters() { return waiters_; }
 
  private:
@@ -52,6 +55,7 @@ class LeaderTracker final : public partition::PartitionEvents {
   void Heartbeat();
   void SendAll(NodeId to);
   void Send(NodeId to, Kind kind, const Claims& claims);
+  bool ReadsLosses(NodeId peer) const;
   void SendLegacy(NodeId to, const Claims& claims);
   void OnClaims(NodeId from, cluster::ClaimsNotice notice);
   void OnLegacyClaim(NodeId from, GroupId group, int32_t epoch, const std::vector<NodeId>* in_sync);
@@ -66,6 +70,7 @@ class LeaderTracker final : public partition::PartitionEvents {
   Claims unsent_;                        // own changes; one task sends all that have gathered
   uint64_t sequence_ = 0;                // of the last own delta
   std::map<NodeId, uint64_t> received_;  // the last sequence of each peer whose claims are complete here
+  Task on_losses_;
   Timer heartbeat_timer_;
   bool starting_ = false;
 };

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "kernel/base/endian.h"
+#include "kernel/raft/recover.h"
 #include "kernel/records/record.h"
 #include "tests/simulation/brokers/archive.h"
 #include "tests/simulation/brokers/history.h"
@@ -83,12 +84,22 @@ groups::OffsetFetchReply::Partition FetchCommit(Client& client, const std::strin
   return commit;
 }
 
-// The clients commit counters, which may be beyond the partition's end. Only a forced recovery or a failover may lower
-// such an offset; Reader checks by how much.
+bool HasSkippedTerms(World& world, const std::string& topic) {
+  const GroupId group = world.cluster.NewestImage()->FindTopic(topic)->partitions.front().group;
+  const replica::Replica* leader = nullptr;
+  world.client.Await("topic " + topic + " has no leader", [&] {
+    leader = world.client.ReplicaAt(world.client.LeaderOf(group), group);
+    return leader != nullptr && leader->is_ready();
+  });
+  return raft::MayHaveLostEntries(Term(0), leader->soft_state().term);
+}
+
+// The clients commit counters, which may be beyond the partition's end. Only a loss, which leaves a gap in the terms,
+// may lower such an offset; Reader checks by how much.
 int64_t CommittedNumber(World& world, const std::string& group) {
   const groups::OffsetFetchReply::Partition commit = FetchCommit(world.client, group, kPlainTopic);
   const int64_t number = commit.metadata.empty() ? -1 : std::stoll(commit.metadata);
-  const bool may_be_lowered = world.Has(Feature::kForcedRecovery) || world.Has(Feature::kFailover);
+  const bool may_be_lowered = HasSkippedTerms(world, kPlainTopic);
   if (commit.offset > number || (commit.offset < number && !may_be_lowered))
     throw Violated{"group " + group + " has offset " + std::to_string(commit.offset) + " instead of " +
                    std::to_string(number)};

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "kernel/controller/main/controller.h"
+#include "tests/simulation/swarm/reader.h"
 #include "tests/simulation/swarm/scenes.h"
 #include "tests/simulation/swarm/scratch_topic.h"
 
@@ -14,6 +15,8 @@ namespace chronik::sim::swarm {
 namespace {
 
 using brokers::Cluster;
+
+constexpr int64_t kBeyondAllRecords = 100;
 
 std::string Label(size_t record) { return "<" + std::to_string(record) + ">"; }
 
@@ -89,6 +92,7 @@ void PowerCutOfOne(World& world, Traffic& /*traffic*/) {
 
 void PowerCutOfAll(World& world, Traffic& /*traffic*/) {
   const ScratchTopic topic(world, {{"durability", "replicated"}});
+  Reader reader(world, topic.name(), Offset(kBeyondAllRecords));
   const size_t leader = topic.Leader();
   const size_t old = WriteMore(world, topic, leader, 0);
   world.client.Sleep(500ms);
@@ -98,6 +102,11 @@ void PowerCutOfAll(World& world, Traffic& /*traffic*/) {
   const size_t kept = CountPrefix(topic, written);
   if (kept < old) throw Violated{"a power cut loses records that had long been acknowledged"};
   if (kept < written && !AnyNodeWarnsOfLoss(world)) throw Violated{"no node reports the loss of records"};
+  if (kept == written) return;
+  const Offset end = AwaitEnd(world.client, topic.ref());
+  WriteMore(world, topic, topic.Leader(), written);
+  reader.ExpectToGoOn(end);
+  reader.ExpectToKeep(AwaitEnd(world.client, topic.ref()));
 }
 
 }  // namespace chronik::sim::swarm

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "kernel/metadata/topic_restore.h"
+#include "kernel/partition/entries/loss.h"
 #include "tests/simulation/swarm/audit.h"
 
 namespace chronik::sim::swarm {
@@ -12,7 +12,7 @@ namespace chronik::sim::swarm {
 void CommitOffset(Client& client, const std::string& group, const std::string& topic, Offset offset) {
   groups::OffsetCommit commit;
   commit.group = group;
-  commit.topics.push_back({topic, {{0, offset.value, 0, {}}}});
+  commit.topics.push_back({topic, {{0, offset.value, -1, {}}}});
   client.Await(group + " cannot commit", [&] {
     const auto response = client.AskGroup(group, commit);
     return response &&
@@ -35,9 +35,9 @@ Reader::Reader(World& world, std::string topic, Offset offset)
   world.client.AwaitSettled();
 }
 
-// Earlier cluster versions leave the offsets to the operator.
+// Before that version, a coordinator may not hear of the loss.
 void Reader::ExpectToGoOn(Offset end) const {
-  if (world_.cluster.NewestImage()->cluster_version() < metadata::kFullBackupVersion) return;
+  if (world_.cluster.NewestImage()->cluster_version() < partition::kLossEntryVersion) return;
   const Offset expected = std::min(offset_, end);
   std::string what;
   world_.client.Await(what, [&] {
@@ -46,6 +46,15 @@ void Reader::ExpectToGoOn(Offset end) const {
            std::to_string(offset.value) + " instead of " + std::to_string(expected.value);
     return offset == expected;
   });
+}
+
+void Reader::ExpectToKeep(Offset offset) {
+  offset_ = offset;
+  CommitOffset(world_.client, group_, topic_, offset);
+  for (size_t slot = 0; slot < world_.cluster.size(); ++slot) world_.cluster.Shutdown(slot, 1ms);
+  world_.client.Sleep(1s);
+  world_.client.AwaitSettled();
+  ExpectToGoOn(offset);
 }
 
 }  // namespace chronik::sim::swarm

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A consumer group that has stopped at an offset of one partition, and its oracle: whatever an operator then restores
-// or recovers, the group skips no record that exists, and reads none again.
+// or recovers, and whatever a power cut takes, the group skips no record that exists, and reads none again.
 #pragma once
 
 #include <string>
@@ -21,12 +21,14 @@ class Reader {
 
   // `end` is where the partition goes on after the accident.
   void ExpectToGoOn(Offset end) const;
+  // After the accident, the group reads up to `offset`. The loss must not set it back again, even by a restart.
+  void ExpectToKeep(Offset offset);
 
  private:
   World& world_;
   const std::string group_;
   const std::string topic_;
-  const Offset offset_;
+  Offset offset_;
 };
 
 }  // namespace chronik::sim::swarm

@@ -1,0 +1,92 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Goal: after a partition has lost records, its groups skip none of the new ones, and read none twice because of a restart.
+
+Method: the only replica of a partition is lost, and begins again empty. The swarm has the losses in power cuts.
+"""
+
+import shutil
+import unittest
+
+from confluent_kafka import Consumer
+from confluent_kafka.admin import AdminClient, NewTopic
+
+from chronik_process import deadline_for, wait_until
+from cluster.archive_test import commit, committed, new_producer
+from cluster_nodes import Cluster, ClusterTest, admin, await_healthy, ctl
+
+GROUPS = '[groups]\noffsets_topic_partitions = 1\ninitial_rebalance_delay = "0s"\n'
+
+
+class GroupPositions(ClusterTest):
+    def setUp(self):
+        self.cluster = self.enterContext(Cluster(more=GROUPS))
+        self.nodes, self.addresses = self.cluster.nodes, self.cluster.addresses
+        client = AdminClient({"bootstrap.servers": self.addresses, "log_level": 0})
+        client.create_topics([NewTopic("t", 1, replica_assignment=[[3]])], operation_timeout=deadline_for(20))["t"].result()
+        self.write("old", 10)
+
+    def write(self, word, count):
+        values = [f"{word} {number}".encode() for number in range(count)]
+        producer = new_producer(self.nodes[3].address)
+        for value in values:
+            producer.produce("t", value)
+        self.assertEqual(producer.flush(deadline_for(60)), 0)
+        return values
+
+    def lose_replica(self):
+        await_healthy(self.nodes.values())
+        self.nodes[3].kill()
+        shutil.rmtree(self.nodes[3].data_dir)
+        self.nodes[3].start(60)
+
+    def recover(self):
+        command = ("partitions", "recover", "--topic", "t", "--partition", 0, "--accept-loss")
+        wait_until(lambda: ctl(self.nodes[3], *command).returncode == 0, 60, "the recovery")
+
+    def restart(self, number):
+        self.nodes[number].terminate()
+        self.nodes[number].start(60)
+
+    def test_a_coordinator_that_was_down_lowers_an_offset_once(self):
+        commit(self.addresses, "g", "t", 10)
+        self.run_ctl(self.nodes[1], "partitions", "move", "--topic", "__consumer_offsets", "--partition", 0, "--replicas", 2)
+        wait_until(lambda: self.offsets_row()["replicas"] == [2] and not self.offsets_row().get("previous"), 60, "the move")
+        self.lose_replica()
+        wait_until(self.only_the_topic_is_broken, 60, "node 3 votes on the metadata")
+        self.nodes[2].terminate()
+        self.recover()
+        self.write("new", 30)
+        self.restart(3)
+        self.nodes[2].start(60)
+        wait_until(lambda: committed(self.addresses, "g", "t") == 0, 60, "the offset is lowered")
+        commit(self.addresses, "g", "t", 20)
+        self.restart(2)
+        await_healthy(self.nodes.values())
+        self.assertEqual(committed(self.addresses, "g", "t"), 20)
+
+    def offsets_row(self):
+        return admin(self.nodes[1], "GET", "/v1/partitions?topic=__consumer_offsets")[1]["partitions"][0]
+
+    def only_the_topic_is_broken(self):
+        return {reason.get("topic") for reason in admin(self.nodes[1], "GET", "/v1/cluster/health")[1]["reasons"]} == {"t"}
+
+    def test_a_running_consumer_gets_all_new_records(self):
+        consumer = Consumer({"bootstrap.servers": self.addresses, "group.id": "g", "auto.offset.reset": "earliest",
+                             "heartbeat.interval.ms": 100, "auto.commit.interval.ms": 100, "log_level": 0})
+        self.addCleanup(consumer.close)
+        assignments, seen = [], set()
+        consumer.subscribe(["t"], on_assign=lambda _, partitions: assignments.append(partitions))
+
+        def has_read(values):
+            seen.update(message.value() for message in consumer.consume(100, 0.1) if not message.error())
+            return seen >= set(values)
+
+        wait_until(lambda: has_read([b"old 9"]), 60, "the old records")
+        self.lose_replica()
+        self.recover()
+        new = self.write("new", 30)
+        wait_until(lambda: has_read(new) and len(assignments) > 1, 60, "it has joined again, and read all new records")
+
+
+if __name__ == "__main__":
+    unittest.main()
