@@ -177,8 +177,8 @@ class GuidedRecovery(ClusterTest):
         two.process.wait(deadline_for(60))
         self.assertIn("is an old copy", ctl(two, "recover").stdout)
 
-    def two_unequal_survivors(self):
-        self.begin([3, 4, 1, 2], size=5, more='[admin]\nremote = "open"\n')
+    def two_unequal_survivors(self, more='[admin]\nremote = "open"\n'):
+        self.begin([3, 4, 1, 2], size=5, more=more)
         transfer = ("partitions", "transfer", "--topic", "t", "--partition", 0, "--to", 3)
         self.nodes[1].terminate()
         self.write()
@@ -189,6 +189,15 @@ class GuidedRecovery(ClusterTest):
         self.nodes[1].launch()
         recover = ("partitions", "recover", "--topic", "t", "--partition", 0)
         wait_until(lambda: "node 2 has more of it" in ctl(self.nodes[1], *recover).stderr, 60, "a refusal")
+
+    def test_a_shorter_survivor_refuses_although_chronikctl_cannot_ask_the_other(self):
+        self.two_unequal_survivors(more="")
+        recover = ("partitions", "recover", "--topic", "t", "--partition", 0)
+        self.assertIn("node 2 has more of it", ctl(self.nodes[1], *recover, "--accept-loss").stderr)
+        self.assertEqual(admin(self.nodes[1], "POST", "/v1/partitions/t/0/recover", {"accept_loss": True})[0], 409)
+        wait_until(lambda: "# On node 2: Continue t-0" in ctl(self.nodes[1], "recover", "--lost", "3,4").stdout, 60, "a plan")
+        wait_until(lambda: ctl(self.nodes[2], *recover, "--accept-loss").returncode == 0, 60, "the recovery")
+        self.assertEqual(read_all(self.nodes[2].address, "t"), self.written)
 
     def test_one_command_recovers_the_metadata_and_all_partitions_of_a_survivor(self):
         self.begin([1, 2, 3])

@@ -9,6 +9,7 @@ namespace chronik::ctl {
 
 // Released brokers mark such a refusal only by its text.
 std::optional<std::string> LossIn(const std::string& refusal) {
+  if (refusal.contains("(--accept-loss). But ")) return std::nullopt;  // accepting the loss would not help
   if (const size_t advice = refusal.find("say accept_loss"); advice != std::string::npos)
     return refusal.substr(0, refusal.rfind(". ", advice));
   // A replica whose removal is not committed can be recovered, although the preview does not count it.

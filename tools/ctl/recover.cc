@@ -16,7 +16,6 @@
 #include "tools/ctl/loss.h"
 #include "tools/ctl/offline_store.h"
 #include "tools/ctl/output.h"
-#include "tools/ctl/recovery/plan.h"
 #include "tools/ctl/recovery/surveyor.h"
 #include "tools/ctl/rejoin_loss.h"
 #include "tools/ctl/where.h"
@@ -28,35 +27,14 @@ namespace {
 struct Group {
   std::string name;
   std::string path;
-  Json::Value row = {};  // of /v1/partitions; null for the metadata
 };
 
-Group PartitionGroup(const std::string& topic, const std::string& partition, const Json::Value& row) {
-  return {topic + "-" + partition, "/v1/partitions/" + Escape(topic) + "/" + partition + "/recover", row};
+Group PartitionGroup(const std::string& topic, const std::string& partition) {
+  return {topic + "-" + partition, "/v1/partitions/" + Escape(topic) + "/" + partition + "/recover"};
 }
 
 Json::Value ListPartitions(const Globals& globals, const std::string& topic) {
   return GetAdmin(globals, topic.empty() ? "/v1/partitions" : "/v1/partitions?topic=" + Escape(topic))["partitions"];
-}
-
-// The broker has the better error for a partition that does not exist.
-Group NamedPartition(const Globals& globals, const std::string& topic, int32_t index) {
-  const Json::Value listed = AskAdmin(globals, "GET", "/v1/partitions?topic=" + Escape(topic)).body;
-  return PartitionGroup(topic, std::to_string(index), listed["partitions"][index]);
-}
-
-// A refusal if another node has more of the partition than the asked one.
-std::optional<AdminAnswer> RefuseShorterCopy(recovery::Surveyor& surveyor, const Json::Value& partition) {
-  if (partition.isNull() || !partition["leader"].isNull()) return std::nullopt;
-  const std::vector<recovery::Copy> copies = surveyor.CopiesOf(partition);
-  const auto own = std::ranges::find(copies, surveyor.node(), &recovery::Copy::node);
-  const recovery::Copy* const best = recovery::BestCopy(copies);
-  if (own == copies.end() || !own->end_offset || best == nullptr || best->end_offset <= own->end_offset)
-    return std::nullopt;
-  AdminAnswer refusal{409, {}};
-  refusal.body["message"] = "node " + std::to_string(best->node) + " has more of it than this one: offsets below " +
-                            std::to_string(best->end_offset.value_or(0)) + ". Recover it there, or stop that node";
-  return refusal;
 }
 
 // Names the partitions that cannot be recovered on the asked node, and returns whether there are any.
@@ -82,7 +60,7 @@ std::vector<Group> WithoutLeader(const Globals& globals, const std::string& topi
     std::string undecided;
     bool has_open_replica = false;
     for (const Json::Value& partition : ListPartitions(globals, topic)) {
-      Group group = PartitionGroup(partition["topic"].asString(), partition["partition"].asString(), partition);
+      Group group = PartitionGroup(partition["topic"].asString(), partition["partition"].asString());
       if (recovery::IsAboutToLoseLeader(partition, cluster)) undecided = group.name;
       if (partition["leader"].isNull() && !partition["local"].isNull()) found.push_back(std::move(group));
       has_open_replica |= !partition["local"].isNull();
@@ -103,11 +81,8 @@ std::vector<Group> WithoutLeader(const Globals& globals, const std::string& topi
 int Recover(const Globals& globals, const std::vector<Group>& groups, bool accept_loss) {
   Json::Value recovered(Json::arrayValue);
   bool all = true;
-  recovery::Surveyor surveyor(globals);
   for (const Group& group : groups) {
-    const std::optional<AdminAnswer> refusal = RefuseShorterCopy(surveyor, group.row);
-    const AdminAnswer answer =
-        refusal ? *refusal : PostWithLoss(globals, group.path, {}, accept_loss, group.name + ": ");
+    const AdminAnswer answer = PostWithLoss(globals, group.path, {}, accept_loss, group.name + ": ");
     if (answer.status != 200) {
       if (groups.size() == 1) ThrowRefused(answer);
       std::cerr << "chronikctl: " << group.name << ": " << answer.body["message"].asString() << "\n";
@@ -143,7 +118,7 @@ bool BrokerAnswers(const Globals& globals) {
 
 int RecoverPartitions(const Globals& globals, const RecoverOptions& options) {
   if (options.partition)
-    return Recover(globals, {NamedPartition(globals, options.topic, *options.partition)}, options.accept_loss);
+    return Recover(globals, {PartitionGroup(options.topic, std::to_string(*options.partition))}, options.accept_loss);
   const int code = Recover(globals, WithoutLeader(globals, options.topic), options.accept_loss);
   return ReportOfflineElsewhere(globals, options.topic) ? kFailed : code;
 }

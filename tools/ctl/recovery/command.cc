@@ -145,7 +145,8 @@ int Recover(const Line& line, const RecoveryOptions& options) {
   }
   recovery::Plan plan = ChoosePlan(survey, lost);
   if (!recovered.empty())
-    plan.notes.emplace_back("Restart the consumers that were running, or older clients skip records.");
+    plan.notes.emplace_back(
+        "Restart the consumers that assign their partitions themselves, or older clients skip records.");
   if (!plan.certain.empty() && !options.accept_loss)
     plan.notes.emplace_back("To run the forced recoveries of all stages, add --accept-loss to this command.");
   Json::Value report = ReportOf(survey, plan, LocalOptions(line));

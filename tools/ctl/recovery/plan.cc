@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/recovery/plan.h"
 
+#include <algorithm>
 #include <array>
 #include <map>
 #include <tuple>
@@ -11,7 +12,7 @@ namespace {
 // A node that waits for its cluster does not become ready, so systemctl must not wait for that.
 constexpr const char* kStartNode = "systemctl start --no-block chronik";
 constexpr const char* kRestartConsumers =
-    "Then restart the consumers that were running, or older clients skip records.";
+    "Then restart the consumers that assign their partitions themselves, or older clients skip records.";
 constexpr const char* kOtherPlaces =
     "unless a store has set their log aside, or a folder old-copy-N or a disk that is not mounted has it";
 
@@ -133,6 +134,12 @@ bool NoteUncompared(const OfflinePartition& partition, const Copy* best, Plan& p
   return plan.notes.size() == before;
 }
 
+// A broker can ask the nodes that chronikctl cannot.
+const Copy& OrUnaskedBetter(const OfflinePartition& partition, const Copy& best) {
+  const auto better = std::ranges::find(partition.copies, best.outranked_by, &Copy::node);
+  return better != partition.copies.end() && better->state == Copy::State::kUnknown ? *better : best;
+}
+
 Step RecoverPartition(const OfflinePartition& partition, const Copy& best) {
   return {best.node,
           "Continue " + PartitionName(partition.topic, partition.index) +
@@ -158,10 +165,12 @@ void RecoverTopic(const std::vector<const OfflinePartition*>& partitions, int32_
     const Copy* const best = BestCopy(partition->copies);
     const bool is_compared = NoteUncompared(*partition, best, plan);
     if (partition->copies.empty()) steps.push_back(AssignToSelf(*partition, self));
-    if (best != nullptr) steps.push_back(RecoverPartition(*partition, *best));
+    const std::optional<Copy> chosen =
+        best != nullptr ? std::optional(OrUnaskedBetter(*partition, *best)) : std::nullopt;
+    if (chosen) steps.push_back(RecoverPartition(*partition, *chosen));
     if (best != nullptr && is_compared)
       plan.certain.emplace_back(PartitionName(partition->topic, partition->index), *best);
-    is_uniform = is_uniform && best != nullptr && best->node == steps.front().node;
+    is_uniform = is_uniform && chosen && chosen->node == steps.front().node;
   }
   if (is_uniform) {
     const std::string& topic = partitions.front()->topic;
@@ -206,6 +215,17 @@ Plan RefillPartitions(const std::vector<SetAsideLog>& logs) {
   return plan;
 }
 
+// Only a node whose replicas wait after a crash can end that wait. The others see a majority, and refuse.
+void EndWaitsElsewhere(const Survey& survey, Plan& plan) {
+  const char* const command = survey.metadata ? "chronikctl cluster recover-metadata --accept-loss"
+                                              : "chronikctl partitions recover --accept-loss";
+  for (const auto& [node, warning] : survey.waiting) {
+    if (node == survey.node) continue;
+    plan.steps.push_back(
+        {node, "End its wait: " + warning, {command}, "the newest records, if only the absent replicas had them"});
+  }
+}
+
 Plan NextStage(const Survey& survey, const std::set<int32_t>& lost) {
   if (survey.self != Survey::Self::kRunning) return StartSelf(survey);
   if (Plan start = StartAbsentNodes(survey, lost); !start.steps.empty()) return start;
@@ -227,7 +247,12 @@ Plan NextStage(const Survey& survey, const std::set<int32_t>& lost) {
 }  // namespace
 
 const Copy* BestCopy(const std::vector<Copy>& copies) {
-  const auto rank = [](const Copy& copy) { return std::tuple(copy.end_offset, !copy.from_archive); };
+  // Brokers compare the last entries, and refuse a recovery on any node but the best.
+  const bool by_entry = std::ranges::all_of(
+      copies, [](const Copy& copy) { return copy.state != Copy::State::kUsable || copy.last_entry.has_value(); });
+  const auto rank = [by_entry](const Copy& copy) {
+    return std::tuple(by_entry ? copy.last_entry : std::nullopt, copy.end_offset, !copy.from_archive);
+  };
   const Copy* best = nullptr;
   for (const Copy& copy : copies) {
     if (copy.state == Copy::State::kUsable && (best == nullptr || rank(copy) > rank(*best))) best = &copy;
@@ -237,6 +262,7 @@ const Copy* BestCopy(const std::vector<Copy>& copies) {
 
 Plan ChoosePlan(const Survey& survey, const std::set<int32_t>& lost) {
   Plan plan = NextStage(survey, lost);
+  if (plan.steps.empty()) EndWaitsElsewhere(survey, plan);
   const bool is_stuck = plan.steps.empty() && !survey.problems.empty();
   for (const auto& [condition, repair] : kRepairs) {
     if (survey.conditions.contains(condition)) plan.notes.emplace_back(repair);

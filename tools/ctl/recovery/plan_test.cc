@@ -27,6 +27,27 @@ TEST(RecoveryPlan, TheLongestUsableCopyWinsInAnyOrder) {
   EXPECT_EQ(BestCopy({{1, kRefused}, {2, kUnknown}}), nullptr);
 }
 
+TEST(RecoveryPlan, ALaterTermWinsOverMoreRecords) {
+  const std::vector<Copy> copies{{.node = 1, .state = kUsable, .end_offset = 120, .last_entry = {{4, 121}}},
+                                 {.node = 2, .state = kUsable, .end_offset = 100, .last_entry = {{5, 102}}}};
+  EXPECT_EQ(BestCopy(copies)->node, 2);
+}
+
+TEST(RecoveryPlan, NamesTheBetterCopyThatOnlyTheBrokerHasCompared) {
+  const Survey survey{.node = 1, .partitions = {{"t", 0, {{.node = 1, .state = kUsable, .outranked_by = 2}, {2}}}}};
+  EXPECT_EQ(FirstCommands(survey),
+            std::vector<std::string>{"2 chronikctl partitions recover --topic=t --partition 0 --accept-loss"});
+}
+
+TEST(RecoveryPlan, NamesTheNodeOnWhichAWaitCanBeEnded) {
+  Survey survey{.node = 1, .absent = {3}, .waiting = {{2, "after a crash"}}, .metadata = Copy{1, kRefused}};
+  EXPECT_EQ(FirstCommands(survey, {3}),
+            std::vector<std::string>{"2 chronikctl cluster recover-metadata --accept-loss"});
+  survey.metadata.reset();
+  survey.partitions = {{"t", 0, {{1, kRefused}, {2, kUnknown}}}};
+  EXPECT_EQ(FirstCommands(survey, {3}), std::vector<std::string>{"2 chronikctl partitions recover --accept-loss"});
+}
+
 TEST(RecoveryPlan, NothingIsGivenUpWhileANodeMayReturn) {
   const Survey survey{.node = 1, .absent = {2, 3}, .metadata = Copy{1, kUsable}};
   EXPECT_EQ(FirstCommands(survey, {2}), std::vector<std::string>{"3 systemctl start --no-block chronik"});

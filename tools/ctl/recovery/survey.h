@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace chronik::ctl::recovery {
@@ -23,6 +24,9 @@ struct Copy {
   std::string detail = {};      // the node's preview or refusal, or why it cannot be asked
   bool archive_unread = false;  // the sink fails, and may have more
   std::string route = {};       // the admin route that recovers it
+  // The term and index of its last entry. Brokers before release 0.6.0 do not tell them.
+  std::optional<std::pair<uint64_t, uint64_t>> last_entry = {};
+  int32_t outranked_by = 0;  // a node that has more, according to this copy's node
 };
 
 struct OfflinePartition {
@@ -55,8 +59,9 @@ struct Survey {
   std::vector<std::string> problems = {};  // the reasons of the cluster's health
   std::set<std::string> conditions = {};   // their kinds
   std::set<int32_t> absent = {};
-  std::optional<Copy> failover = {};  // if the cluster is stretched, and needs one; its detail is the loss
-  std::optional<Copy> metadata = {};  // if it has no leader
+  std::map<int32_t, std::string> waiting = {};  // the nodes that warn with awaits_replicas, and their warnings
+  std::optional<Copy> failover = {};            // if the cluster is stretched, and needs one; its detail is the loss
+  std::optional<Copy> metadata = {};            // if it has no leader
   std::vector<OfflineStore> stores = {};
   std::vector<OfflinePartition> partitions = {};
   std::vector<SetAsideLog> set_aside = {};

@@ -105,6 +105,10 @@ Copy Surveyor::Preview(int32_t node, const std::string& path) {
   if (copy.detail.contains("this node is not among them")) copy.state = Copy::State::kEmpty;
   copy.archive_unread = copy.detail.starts_with("its archive may have more");
   if (const std::string end = TextAfter(copy.detail, "offsets below "); !end.empty()) copy.end_offset = std::stoll(end);
+  if (const std::string last = TextAfter(copy.detail, "entries up to "); last.contains(" of term "))
+    copy.last_entry = {std::stoull(TextAfter(last, " of term ")), std::stoull(last)};
+  if (const std::string other = TextAfter(copy.detail, ". But node "); other.contains(" has more of it than "))
+    copy.outranked_by = std::stoi(other);
   copy.from_archive = !TextAfter(copy.detail, "alone from its archive").empty();
   return copy;
 }
@@ -154,6 +158,10 @@ Survey Surveyor::Take() {
   for (const Json::Value& reason : health["reasons"]) {
     survey.problems.push_back(reason["kind"].asString() + ": " + DescribeReason(reason));
     survey.conditions.insert(reason["kind"].asString());
+  }
+  for (const Json::Value& warning : health["warnings"]) {
+    if (warning["kind"] == "awaits_replicas")
+      survey.waiting[warning.get("node", node()).asInt()] = warning["message"].asString();
   }
   for (const Json::Value& member : cluster_["members"]) {
     if (!routes_.contains(member["id"].asInt())) survey.absent.insert(member["id"].asInt());
