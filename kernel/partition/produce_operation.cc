@@ -23,6 +23,13 @@ void CheckExpiry(ShardState& home) {
   }
 }
 
+// A producer with acks=0 never hears that its batch was refused, so only the metric shows the loss.
+void CountUnheardRefusal(Partition* partition, const model::ProduceOutcome& outcome) {
+  if (partition == nullptr || !outcome.error) return;
+  const bool may_be_stored = outcome.in_doubt || outcome.error->code == ErrorCode::kTimedOut;
+  partition->context().metrics.OnStrayBatch(may_be_stored ? StrayFate::kUnknown : StrayFate::kDropped);
+}
+
 }  // namespace
 
 ProduceOperation::ProduceOperation(const ShardMap& shards, ShardState& home, model::ProduceRequest request,
@@ -127,8 +134,11 @@ void ProduceOperation::Append(ShardState& shard, Partition* partition, size_t i)
 // A stray batch keeps its request unanswered until it is forwarded, which bounds how many a connection can have.
 void ProduceOperation::OnOutcome(ShardState& shard, size_t item, model::ProduceOutcome outcome) {
   if (outcome.error) BoundBadRecords(outcome.bad_records);
-  if (!outcome.misdirected() || request_.acks != model::Acks::kNone || request_.transaction.id || !shard.forward)
+  if (!outcome.error || request_.acks != model::Acks::kNone) return AnswerAtHome(shard, item, std::move(outcome));
+  if (!outcome.misdirected() || request_.transaction.id || !shard.forward) {
+    CountUnheardRefusal(shard.Find(request_.items[item].partition.group), outcome);
     return AnswerAtHome(shard, item, std::move(outcome));
+  }
   model::StrayBatch stray{request_.items[item].partition, std::move(request_.items[item].records),
                           request_.zstd_allowed, request_.sender ? std::optional(*request_.sender) : std::nullopt,
                           outcome.in_doubt};

@@ -93,7 +93,7 @@ RaftMetrics::RaftMetrics(host::MetricsRegistry* registry, NodeId self)
   for (size_t fate = 0; fate < kFates.size(); ++fate) {
     stray_batches_.at(fate) = &registry_.Counter(
         "chronik_stray_batches_total",
-        "Batches with acks=0, or acknowledged before their commit, whose broker turned out not to lead the partition",
+        "Batches with acks=0, or acknowledged before their commit, that their broker refused or could not commit",
         {{"fate", kFates.at(fate)}});
   }
   leaders_ = registry_.GaugeFrom("chronik_raft_leader_count", "Partitions led by this node", node_,

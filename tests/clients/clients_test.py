@@ -13,7 +13,8 @@ import confluent_kafka.admin
 import kafka
 import kafka.admin
 
-from chronik_process import Chronikd, deadline_for
+from broker_metrics import total
+from chronik_process import Chronikd, deadline_for, wait_until
 
 MESSAGES = 200
 WAIT_S = deadline_for(20)
@@ -60,6 +61,18 @@ class Confluent(unittest.TestCase):
                     self.assertEqual(failed, [])
                     read = consume_confluent(broker.address, topic, MESSAGES)[0]
                     self.assertEqual(read, list(enumerate(payloads(topic))), topic)
+
+    def test_a_refused_batch_is_counted_if_its_producer_gets_no_response(self):
+        with Chronikd() as broker:
+            admin = confluent_kafka.admin.AdminClient({"bootstrap.servers": broker.address})
+            topic = confluent_kafka.admin.NewTopic("small", 1, 1, config={"max.message.bytes": "1000"})
+            admin.create_topics([topic])["small"].result(WAIT_S)
+            for acks in ("1", "0"):
+                producer = confluent_kafka.Producer({"bootstrap.servers": broker.address, "acks": acks, "log_level": 0})
+                producer.produce("small", bytes(2000))
+                self.assertEqual(producer.flush(WAIT_S), 0)
+            dropped = wait_until(lambda: total([broker], "chronik_stray_batches_total", fate="dropped"), 30, "a count")
+            self.assertEqual(dropped, 1)
 
     def test_idempotent_producer_survives_a_broker_restart(self):
         with Chronikd() as broker:
