@@ -82,12 +82,16 @@ void FloorExchange::EndWait(GroupId group, const std::vector<NodeId>& present) {
   }
 }
 
+// This outlasts the floor, because the replica asks again until it has caught up. It ends when an absent node returns.
 void FloorExchange::AskOnly(GroupId group, const std::vector<NodeId>& present) {
   if (IsInDoubt(group)) only_asked_[group] = present;
 }
 
 // A log that was lost with its disk can win no election, so it must not keep the other logs from winning.
 void FloorExchange::OnPeerUp(NodeId peer) {
+  std::erase_if(only_asked_, [&](const auto& asked) {
+    return !doubts_.contains(asked.first) && std::ranges::count(asked.second, peer) == 0;
+  });
   const uint64_t incarnation = guard_.IdentityOf(peer).incarnation;
   if (std::exchange(incarnations_[peer], incarnation) == incarnation) return;
   for (auto& [group, reports] : held_) reports.erase(peer);
@@ -183,7 +187,6 @@ void FloorExchange::Tick() {
     const auto& [group, reports] = *held;
     if (auto floor = FloorOf(group, reports)) {
       NotePossibleLoss(group, reports, *floor);
-      only_asked_.erase(group);
       Release(group, *floor);
       auto released = held_.extract(held++);
       if (strict_) released_.insert(std::move(released));
