@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Goal: after a partition has lost records, its groups skip none of the new ones, and read none twice because of a restart.
 
-Method: the only replica of a partition is lost, and begins again empty. The swarm has the losses in power cuts.
+Method: the only replica of a partition is lost, or is replaced by an old copy. The swarm has the losses in power cuts.
 """
 
 import shutil
@@ -12,6 +12,7 @@ from confluent_kafka.admin import AdminClient, NewTopic
 
 from chronik_process import deadline_for, wait_until
 from cluster.archive_test import commit, committed, new_producer
+from cluster.old_copy_test import NEEDS_OPERATOR, identity, witnessed_count
 from cluster_nodes import Cluster, ClusterTest, admin, await_healthy, ctl
 
 GROUPS = '[groups]\noffsets_topic_partitions = 1\ninitial_rebalance_delay = "0s"\n'
@@ -69,6 +70,27 @@ class GroupPositions(ClusterTest):
 
     def only_the_topic_is_broken(self):
         return {reason.get("topic") for reason in admin(self.nodes[1], "GET", "/v1/cluster/health")[1]["reasons"]} == {"t"}
+
+    def test_an_accepted_old_copy_lowers_an_offset(self):
+        three = self.nodes[3]
+        three.terminate()
+        stamp = identity(three).get("stamp", 0)
+        shutil.copytree(three.data_dir, three.root / "copy", ignore=shutil.ignore_patterns("*.sock"))
+        three.start(60)
+        self.write("lost", 10)
+        commit(self.addresses, "g", "t", 20)
+        wait_until(lambda: min(witnessed_count(self.nodes[other], 3) for other in (1, 2)) > stamp, 60, "a later stamp")
+        three.kill()
+        shutil.rmtree(three.data_dir)
+        (three.root / "copy").rename(three.data_dir)
+        three.launch()
+        self.assertEqual(three.process.wait(deadline_for(30)), NEEDS_OPERATOR)
+        self.run_ctl(three, "cluster", "rejoin", "--accept-loss")
+        for other in (1, 2):
+            self.nodes[other].kill()
+        self.cluster.start()
+        self.write("new", 30)
+        wait_until(lambda: committed(self.addresses, "g", "t") == 10, 60, "the offset is lowered")
 
     def test_a_running_consumer_gets_all_new_records(self):
         consumer = Consumer({"bootstrap.servers": self.addresses, "group.id": "g", "auto.offset.reset": "earliest",

@@ -151,7 +151,7 @@ constexpr Mutant kMutants[] = {
     {"dead_letters_are_sent_once", "a record is given up without its letter", "swarm:queues,crashes", 60, 1},
     {"keys_are_freed_before_commit", "a record returns after its successor", "swarm:queues,crashes,hung-disk", 300, 63},
     {"dead_record_frees_its_key", "a record overtakes the letter of its predecessor", "swarm:queues,crashes", 20, 1},
-    {"power_cut_leaves_groups_ahead", "a group skips the records that reuse lost offsets", "swarm:power-cuts", 40, 1},
+    {"power_cut_leaves_groups_ahead", "a group skips the records that reuse lost offsets", "swarm:power-cuts", 40, 4},
     {"link_trusts_the_source", "a copy goes on after an unclean election at its source", "swarm:links", 60, 1},
     {"link_rewinds_moved_groups", "consumers that moved first read records again", "swarm:links", 60, 3},
     {"link_deletes_without_proof", "a standby deletes what only it still has", "swarm:links", 120, 7},

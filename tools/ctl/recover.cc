@@ -12,6 +12,7 @@
 
 #include "kernel/main/identity.h"
 #include "kernel/main/old_copy.h"
+#include "kernel/raft/recover.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/loss.h"
 #include "tools/ctl/offline_store.h"
@@ -114,6 +115,18 @@ bool BrokerAnswers(const Globals& globals) {
   }
 }
 
+// The gap in the terms tells the next leaders of the loss, and they tell the groups.
+void MarkLogsAsShortened(const Globals& globals, NodeId node) {
+  OfflineStore store(globals);
+  const auto image = store.ReadMetadata();
+  if (!image.ok()) throw Failure(kDamaged, "the metadata: " + image.error().message);
+  (*image)->ForEachTopic([&](const metadata::TopicPtr& topic) {
+    for (const metadata::Partition& partition : topic->partitions) {
+      if (partition.Votes(node)) store.SkipTerms(partition.group, raft::kTermsSkippedAtLoss);
+    }
+  });
+}
+
 }  // namespace
 
 int RecoverPartitions(const Globals& globals, const RecoverOptions& options) {
@@ -131,6 +144,7 @@ int Rejoin(const Globals& globals, const RecoverOptions& options) {
       AnnounceLoss(data_dir +
                    " is an old copy. Records and metadata that this node has acknowledged since the copy "
                    "was made can be lost on all nodes; how many is not known here");
+      MarkLogsAsShortened(globals, copy->node);
     }
     const auto now = std::chrono::time_point_cast<WallTime::duration>(std::chrono::system_clock::now());
     const Status accepted = main::AcceptOldCopy(data_dir, now);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "features/archive/restore/blocking.h"
+#include "kernel/raft/recover.h"
 #include "kernel/replica/checkpoint.h"
 
 namespace chronik::restore {
@@ -50,10 +51,12 @@ Status LogWriter::Append(std::vector<log::Entry> entries) {
   return unwritten_bytes_ < kFlushBytes ? Status() : Flush();
 }
 
+// The first leader begins behind a gap in the terms, by which it finds that the log may have lost records.
 Status LogWriter::Flush() {
   if (std::exchange(unwritten_bytes_, 0) == 0) return {};
   return OnLane([this](auto done) {
-    store_.Submit(kLane, handle_, {raft::HardState{term_, {}, end_.index}, std::exchange(unwritten_, {})},
+    store_.Submit(kLane, handle_,
+                  {raft::HardState{raft::TermAfterLoss(term_), {}, end_.index}, std::exchange(unwritten_, {})},
                   std::move(done));
   });
 }
