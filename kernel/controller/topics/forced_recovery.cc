@@ -24,25 +24,41 @@ constexpr std::chrono::seconds kRecoveredElectionTimeout{10};
 
 Error NoneLeadsYet() { return {ErrorCode::kTimedOut, "the replicas were told to go on, and none leads yet"}; }
 
-cluster::LogEnd EndOf(const replica::Replica& replica) {
-  const raft::RaftGroup& raft = *replica.raft();
-  const raft::EntryId applied = replica.applied();  // a snapshot may be ahead of the log
-  return std::max(cluster::LogEnd{raft.TermAt(raft.last_index()).value_or(Term(0)), raft.last_index()},
-                  cluster::LogEnd{applied.term, applied.index});
+cluster::LogEnd LastEntryOf(const raft::RaftGroup& raft) {
+  return {raft.TermAt(raft.last_index()).value_or(Term(0)), raft.last_index()};
 }
 
-Status CheckReplica(const replica::Replica& replica, const planner::RecoveryRequest& request) {
+cluster::LogEnd EndOf(const replica::Replica& replica) {
+  const raft::EntryId applied = replica.applied();  // a snapshot may be ahead of the log
+  return std::max(LastEntryOf(*replica.raft()), cluster::LogEnd{applied.term, applied.index});
+}
+
+cluster::LogEnd EndOf(const MetadataGroup& metadata) { return EndOf(metadata.replica()); }
+
+// A partition's snapshot has no records, so it counts only for the tier that it names.
+cluster::LogEnd EndOf(const partition::Partition& partition) {
+  const cluster::LogEnd log = LastEntryOf(*partition.replica().raft());
+  const archive::Position& tier = partition.archive().manifest().end;
+  return partition.archive().has_tier() ? std::max(log, cluster::LogEnd{tier.term, tier.index}) : log;
+}
+
+// `Owner` is the metadata's group or a partition.
+template <class Owner>
+Status CheckReplica(const Owner& owner, const planner::RecoveryRequest& request) {
+  const replica::Replica& replica = owner.replica();
   const raft::RaftGroup* const raft = replica.raft();
   if (raft == nullptr) return Error{ErrorCode::kOverloaded, "the replica is starting"};
-  const cluster::LogEnd end = EndOf(replica);
+  const cluster::LogEnd end = EndOf(owner);
   return planner::CheckRecovery(request, {raft->configuration(), {end.index, end.term}, replica.log_end_offset()});
 }
 
-void AddLogEnd(GroupId group, const replica::Replica& replica, cluster::LogEndsResponse& out) {
+template <class Owner>
+void AddLogEnd(GroupId group, const Owner& owner, cluster::LogEndsResponse& out) {
+  const replica::Replica& replica = owner.replica();
   if (replica.failed()) {
     out.failed.push_back(group);
   } else if (replica.raft() != nullptr) {
-    out.ends[group] = EndOf(replica);
+    out.ends[group] = EndOf(owner);
   }
 }
 
@@ -60,7 +76,7 @@ Status RecoverLocally(partition::Partition* partition, const planner::RecoveryRe
   if (partition == nullptr)
     return Error{ErrorCode::kEligibleLeadersNotAvailable,
                  "this node has no replica of it that works; ask one that has"};
-  CHRONIK_RETURN_IF_ERROR(CheckReplica(partition->replica(), request));
+  CHRONIK_RETURN_IF_ERROR(CheckReplica(*partition, request));
   return partition->RecoverAlone({.learner = request.learner_may_recover, .joining = request.learner_may_recover});
 }
 
@@ -93,7 +109,7 @@ bool IsSurvivorWithArchive(partition::Partition* partition, planner::RecoveryReq
   if (partition == nullptr || !partition->archive().enabled() || partition->archive().CanStandInForLog()) return false;
   const replica::Replica& replica = partition->replica();
   request.accept_loss = false;
-  return CheckReplica(replica, request).error().code == ErrorCode::kInvalidArgument && !replica.failed() &&
+  return CheckReplica(*partition, request).error().code == ErrorCode::kInvalidArgument && !replica.failed() &&
          replica.soft_state().leader == ReplicaId{} && !metadata::IsInternalTopic(partition->context().topic) &&
          !metadata::IsCopied(partition->context().settings.link);
 }
@@ -285,7 +301,7 @@ Status ForcedRecovery::CheckMetadata(bool accept_loss) const {
     if (IsPresent(member.node()) && metadata_.image()->ReplicaOf(member.node()) == member)
       request.present.push_back(member);
   }
-  return CheckReplica(metadata_.group()->replica(), request);
+  return CheckReplica(*metadata_.group(), request);
 }
 
 // Every node holds the metadata. One with a longer log than the recovered one would have to stop, and its partitions
@@ -325,7 +341,7 @@ void ForcedRecovery::ReportLogEnds(const cluster::FailoverRequest& request,
   using Response = cluster::LogEndsResponse;
   if (context_.stopping()) return done(ShuttingDown());
   Response of_metadata;
-  if (metadata_.group() != nullptr) AddLogEnd(kMetaGroup, metadata_.group()->replica(), of_metadata);
+  if (metadata_.group() != nullptr) AddLogEnd(kMetaGroup, *metadata_.group(), of_metadata);
   auto join = [all = std::move(of_metadata), done = std::move(done)](std::vector<Response> parts) mutable {
     for (Response& part : parts) {
       all.ends.merge(part.ends);
@@ -338,8 +354,7 @@ void ForcedRecovery::ReportLogEnds(const cluster::FailoverRequest& request,
     CallOn(shard.executor, context_.executor, std::move(slot), [&shard, groups = request.groups](auto answer) {
       Response part;
       for (const GroupId group : groups) {
-        if (const partition::Partition* const partition = shard.Find(group))
-          AddLogEnd(group, partition->replica(), part);
+        if (const partition::Partition* const partition = shard.Find(group)) AddLogEnd(group, *partition, part);
       }
       answer(std::move(part));
     });
@@ -366,8 +381,7 @@ void ForcedRecovery::RecoverGroups(const cluster::FailoverRequest& request) {
     if (group == kMetaGroup) {
       for (const NodeId node : survivors) recovery.present.push_back(image->ReplicaOf(node));
       forget_lost_leader(*metadata_.group(), metadata_.group()->replica());
-      if (CheckReplica(metadata_.group()->replica(), recovery).ok())
-        static_cast<void>(metadata_.group()->RecoverAlone());
+      if (CheckReplica(*metadata_.group(), recovery).ok()) static_cast<void>(metadata_.group()->RecoverAlone());
     } else if (const auto place = image->FindGroup(group)) {
       const metadata::Partition& assignment = image->FindTopic(place->topic)->partitions[place->partition.value];
       for (const NodeId node : survivors) recovery.present.push_back(image->MemberOf(assignment, node));
