@@ -31,5 +31,5 @@ set(CHRONIK_MUTATED_SOURCES
   kernel/stores/catalog.cc kernel/stores/catch_up_room.cc kernel/stores/placement.cc kernel/stores/replacement.cc
   plugins/log_wal/bulk_writer.cc plugins/log_wal/flusher.cc plugins/log_wal/format.cc plugins/log_wal/group.cc
   plugins/log_wal/early_references.cc plugins/log_wal/found_journal.cc plugins/log_wal/journal_writer.cc
-  plugins/log_wal/lane.cc plugins/log_wal/recovery.cc plugins/log_wal/segment.cc)
+  plugins/log_wal/lane.cc plugins/log_wal/recovery.cc plugins/log_wal/segment.cc plugins/log_wal/torn_write.cc)
 list(TRANSFORM CHRONIK_MUTATED_SOURCES PREPEND ${PROJECT_SOURCE_DIR}/)

@@ -166,7 +166,7 @@ inline constexpr auto kConditions = std::to_array<Condition>({
      "consumers, retention and compaction.",
      "Repair `__transaction_state` if it is offline. Otherwise use `chronikctl transaction list` and `abort`."},
     {"awaits_replicas", Level::kWarning, "", "ChronikHealthWarning",
-     "After a crash, replicas wait for a node that may have records that they lack.",
+     "After a power cut, corruption or the start of a copy, replicas wait for a node that may have more records.",
      "Start that node. If it is lost, [end the wait](durability.md#if-a-node-does-not-return)."},
     {"possible_loss", Level::kWarning, "", "ChronikHealthWarning",
      "Most replicas of a partition have lost power with unsynced records (`durability=replicated`), or have a corrupt "
