@@ -116,10 +116,7 @@ const chr_log_store& TestLogStore::table() {
         return CHR_OK;
       },
       .stats = nullptr,
-      .rewritable = [](void*, chr_log_group* group, uint64_t* end) noexcept -> chr_status {
-        *end = Of(group).end_index();
-        return CHR_OK;
-      },
+      .rewritable = &Rewritable,
       .rewrite = &Rewrite,
       .set_cluster_version = nullptr,
       .locate = nullptr,
@@ -129,6 +126,11 @@ const chr_log_store& TestLogStore::table() {
       .forget_dropped = nullptr,
       .kept_deferred = nullptr};
   return kTable;
+}
+
+chr_status TestLogStore::Rewritable(void* /*self*/, chr_log_group* group, uint64_t* end) noexcept {
+  *end = Of(group).end_index();
+  return CHR_OK;
 }
 
 chr_status TestLogStore::Rewrite(void* self, chr_log_group* group, const chr_log_entry* entries, size_t count,

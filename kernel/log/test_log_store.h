@@ -104,6 +104,7 @@ class TestLogStore {
   static chr_status Terms(void* self, chr_log_group* group, chr_log_term* out, size_t cap, size_t* count) CHR_NX;
   static chr_status Read(void* self, chr_log_group* group, const chr_log_read* what, chr_log_slice* out) CHR_NX;
 
+  static chr_status Rewritable(void* self, chr_log_group* group, uint64_t* end) noexcept;
   static chr_status Rewrite(void* self, chr_log_group* group, const chr_log_entry* entries, size_t count,
                             chr_done done) CHR_NX;
 
