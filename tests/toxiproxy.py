@@ -40,7 +40,7 @@ class ProxiedCluster(SteadyCluster):
         self.links = [(source, target) for source in self.nodes for target in self.nodes if source != target]
         ports = free_ports(len(self.nodes) * (len(self.nodes) + 1))
         self.listeners = {number: f"127.0.0.1:{ports.pop()}" for number in self.nodes}
-        # A node also tries the address that a peer has registered. Nobody listens there, or it would bypass the proxy.
+        # A node also tries the address that a peer has registered. That would bypass the faults, so it opens only at `heal`.
         self.dialled = {(source, target): f"127.0.0.1:{ports.pop()}" for source in self.nodes for target in self.nodes}
         for number, node in self.nodes.items():
             self.peers = [self.peer(other, self.nodes[other].address, self.dialled[number, other]) for other in self.nodes]
@@ -71,4 +71,4 @@ class ProxiedCluster(SteadyCluster):
         """With a new Toxiproxy, because 2.12 deadlocks if a toxic is removed just when one of its connections fails."""
         self.toxiproxy.kill()
         self.toxiproxy.start()
-        self.connect(self.links)
+        self.connect(self.dialled)

@@ -63,7 +63,7 @@ class Scenarios(faults_test.FaultTest):
         self.check_recovers()
 
     def test_loss_elects_nobody(self):
-        """A proxy sees lost packets as pieces that come late by up to a retransmission, and as connections that break."""
+        # A proxy sees lost packets as pieces that come late by up to a retransmission, and as connections that break.
         self.cluster.poison(self.cluster.links, "latency", latency=100, jitter=100)
         self.cluster.poison(self.cluster.links, "slicer", average_size=1000, size_variation=500, delay=100)
         self.cluster.poison(self.cluster.links_of(self.followers[0]), "limit_data", bytes=20_000)
@@ -80,6 +80,7 @@ class Scenarios(faults_test.FaultTest):
         self.cluster.nodes[second].kill()
         [last] = set(self.followers) - {second}
         self.check_refuses(last)
+        self.cluster.heal()
         self.cluster.nodes[self.first].start(60)
         self.await_more([self.writer])
         self.cluster.nodes[second].start(60)
