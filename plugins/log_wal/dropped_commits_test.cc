@@ -51,14 +51,14 @@ class DroppedCommitsTest : public StoreTest {
   std::optional<LastEntry> DroppedOf(uint64_t id) { return rig_->store().dropped_commits().Find(id); }
   bool KeptDeferred(uint64_t id) { return !rig_->store().lost_deferred().Find(id); }
 
-  // The power goes while the sync of a file with `path_part` holds up an append of group 1.
-  void CutPowerInSyncOf(const std::string& path_part, size_t bytes, const Options& options) {
-    disk_->HoldNextSync(path_part);
-    const auto append = rig_->Append(1, Continue(model_[1], 3, bytes));
-    disk_->AwaitHeld();
-    disk_->Crash();
-    disk_->Release();
-    ASSERT_NE(rig_->Wait(append), CHR_OK);
+  // Group 1 appends until the power goes, in the disk's operation of that number.
+  void CutPowerInAppends(uint64_t operation, size_t bytes, const Options& options) {
+    disk_->CrashAfter(operation);
+    for (;;) {
+      const auto entries = Continue(model_[1], 3, bytes);
+      if (rig_->Wait(rig_->Append(1, entries)) != CHR_OK) break;
+      model_[1].Append(entries);
+    }
     PowerCut(options);
     for (const uint64_t id : {1, 2}) ASSERT_TRUE(rig_->Open(id).ok());
     ASSERT_EQ(rig_->ReadImage(1, &model_[1]), CHR_OK);
@@ -177,22 +177,22 @@ TEST_F(DroppedCommitsTest, AnyBlankSectorOfTheLastCommitIsATornWrite) {
 }
 
 TEST_F(DroppedCommitsTest, NoPowerCutInARecycledJournalLeavesADoubt) {
-  for (int cut = 0; cut < 30; ++cut) {
+  Restart(SmallOptions());
+  ASSERT_TRUE(rig_->Open(1).ok());
+  for (uint64_t cut = 0; cut < 30; ++cut) {
     SCOPED_TRACE(cut);
-    PowerCut(SmallOptions());
-    ASSERT_TRUE(rig_->Open(1).ok());
-    while (!IsRecycled(Journal().back())) Append(1, 3, 3000);
-    ASSERT_NO_FATAL_FAILURE(CutPowerInSyncOf("/journal/j-", 900, SmallOptions()));
+    while (!IsRecycled(Journal().back())) Append(1, 1, 3000);
+    ASSERT_NO_FATAL_FAILURE(CutPowerInAppends(1 + (cut % 4), 900, SmallOptions()));
     ASSERT_TRUE(disk_->Files("/dropped").empty());
   }
 }
 
 TEST_F(DroppedCommitsTest, NoPowerCutInASegmentLeavesADoubt) {
-  for (int cut = 0; cut < 30; ++cut) {
+  for (uint64_t cut = 0; cut < 30; ++cut) {
     SCOPED_TRACE(cut);
     for (int i = 0; i < 2; ++i) Append(1, 1, 1100);
     // What an earlier cut has left behind the segment's end is longer than those two.
-    ASSERT_NO_FATAL_FAILURE(CutPowerInSyncOf(".log", 3000, Roomy()));
+    ASSERT_NO_FATAL_FAILURE(CutPowerInAppends(1 + (cut % 6), 3000, Roomy()));
     ASSERT_TRUE(disk_->Files("/dropped").empty());
   }
 }
@@ -241,7 +241,7 @@ TEST_F(DroppedCommitsTest, SoMayDamageAfterAKill) {
 }
 
 TEST_F(DroppedCommitsTest, SoMayASyncThatFails) {
-  disk_->FailSync("/journal/j-");
+  disk_->FailSync("/journal/");
   EXPECT_EQ(rig_->Wait(rig_->Append(1, Continue(model_[1], 1, 100))), CHR_E_FATAL);
   disk_->FailSync("");
   Restart(Roomy());

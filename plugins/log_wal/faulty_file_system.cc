@@ -592,6 +592,7 @@ void FaultyDisk::Put(const std::string& path, const std::string& content) {
   inode->platter = content;
   names_[path] = inode;
   platter_names_ = names_;
+  unsynced_changes_.clear();
 }
 
 std::vector<std::string> FaultyDisk::Files(const std::string& part) const {
