@@ -8,6 +8,7 @@
 
 #include "features/archive/plan.h"
 #include "kernel/base/gather.h"
+#include "kernel/base/scan.h"
 #include "kernel/cluster/rpc.h"
 #include "kernel/coordinator/group_host.h"
 #include "kernel/coordinator/txn_host.h"
@@ -83,17 +84,38 @@ Reports FlushAll(const partition::ShardState& shard, const metadata::MetadataIma
   return reports;
 }
 
-Reports DescribeReplicas(const partition::ShardState& shard, bool only_leaders) {
-  Reports reports;
-  for (const auto& [group, partition] : shard.partitions) {
-    if (only_leaders && FindLeader(shard, group) == nullptr) continue;
+// Reports how far the logs and the archives of a shard's replicas go.
+class ReplicaSurvey final : public Scan {
+ public:
+  ReplicaSurvey(const partition::ShardState& shard, bool only_leaders, Callback<Reports> done)
+      : Scan(1), shard_(shard), only_leaders_(only_leaders), done_(std::move(done)) {}
+
+ private:
+  size_t Open(size_t /*list*/) override {
+    for (const auto& [group, partition] : shard_.partitions) groups_.push_back(group);
+    return groups_.size();
+  }
+  void Visit(size_t /*list*/, size_t item) override {
+    const GroupId group = groups_[item];
+    partition::Partition* const partition = only_leaders_ ? FindLeader(shard_, group) : shard_.Find(group);
+    if (partition == nullptr) return;
     const archive::Manifest& manifest = partition->archive().manifest();
     const Offset end = partition->replica().high_watermark();
-    reports.by_group[group] = {{manifest.start, manifest.end.offset},
-                               end,
-                               end <= std::max(manifest.end.offset, partition->context().log_start_offset())};
+    reports_.by_group[group] = {{manifest.start, manifest.end.offset},
+                                end,
+                                end <= std::max(manifest.end.offset, partition->context().log_start_offset())};
   }
-  return reports;
+  void Finish() override { done_(std::move(reports_)); }
+
+  const partition::ShardState& shard_;
+  const bool only_leaders_;
+  Callback<Reports> done_;
+  std::vector<GroupId> groups_;
+  Reports reports_;
+};
+
+void DescribeReplicas(const partition::ShardState& shard, bool only_leaders, Callback<Reports> done) {
+  RunScan(shard.executor, std::make_unique<ReplicaSurvey>(shard, only_leaders, std::move(done)));
 }
 
 // A coordinator acknowledges a commit before it writes the markers, so an open transaction may be a committed one.
@@ -174,7 +196,7 @@ void LeaderAgent::AskReplicas(Callback<Reports> done) {
   GatherAll<Reports>(context_.shards.size(), Joining(std::move(done)), [&](size_t i, Callback<Reports> slot) {
     const partition::ShardState& shard = context_.shards.at(ShardId(i));
     CallOn(shard.executor, context_.executor, std::move(slot),
-           [&shard](auto answer) { answer(DescribeReplicas(shard, false)); });
+           [&shard](auto answer) { DescribeReplicas(shard, false, std::move(answer)); });
   });
 }
 
@@ -211,16 +233,17 @@ void LeaderAgent::Receive(const Order& order, Callback<Reports> done) {
 void LeaderAgent::AskShards(const Order& order, Callback<Reports> done) {
   GatherAll<Reports>(context_.shards.size(), Joining(std::move(done)), [&](size_t i, Callback<Reports> slot) {
     const partition::ShardState& shard = context_.shards.at(ShardId(i));
-    CallOn(
-        shard.executor, context_.executor, std::move(slot),
-        [this, order, &shard, image = context_.state().image](auto answer) { answer(CarryOut(order, shard, *image)); });
+    CallOn(shard.executor, context_.executor, std::move(slot),
+           [this, order, &shard, image = context_.state().image](auto answer) {
+             if (SurveysAll(order)) return DescribeReplicas(shard, true, std::move(answer));
+             answer(CarryOut(order, shard, *image));
+           });
   });
 }
 
 Reports LeaderAgent::CarryOut(const Order& order, const partition::ShardState& shard,
                               const metadata::MetadataImage& image) {
   if (order.kind == Order::Kind::kFlush) return FlushAll(shard, image);
-  if (SurveysAll(order)) return DescribeReplicas(shard, true);
   Reports reports;
   const metadata::TopicPtr topic = image.FindTopic(order.topic);
   if (!topic) return reports;
