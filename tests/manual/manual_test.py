@@ -126,6 +126,7 @@ ARCHIVE = [
     *section("archive", "When the sink fails"),
     *section("archive", "Chunks that are set aside"),
     *section("archive", "A backup or a copy of a node"),
+    "ctl 1 archive flush --wait",
     "for n in 1 2 3; do lose_disk $n; done",
     *on(ALL, *EMPTY),
     *RESTORE,

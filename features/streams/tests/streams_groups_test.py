@@ -18,7 +18,7 @@ from links import send
 from secure_nodes import CREATE, DESCRIBE, GROUP, READ, TOPIC, SecureNode, allow, connect, login, set_password
 from streams_members import NO_DELAYS, StreamsMember, counting, details
 
-TOPIC_DENIED, GROUP_DENIED, UNSUPPORTED_VERSION, INVALID_TOPOLOGY = 29, 30, 35, 130
+UNKNOWN_MEMBER, TOPIC_DENIED, GROUP_DENIED, UNSUPPORTED_VERSION, INVALID_TOPOLOGY = 25, 29, 30, 35, 130
 KEYED = '{"key": "k", "value": "v"}\n'
 
 
@@ -146,7 +146,9 @@ class Restores(Members):
         self.node.kill()
         self.node = self.enterContext(Chronikd(["--restore"], self.config))
         self.running.connection = self.member().connection
-        self.assertEqual((self.running.beat()["error_code"], self.running.partitions()), (0, [0]))
+        # Its position may be beyond the restored log.
+        wait_until(lambda: self.running.beat()["error_code"] == UNKNOWN_MEMBER, 30, "the member has to join again")
+        self.assertEqual(self.member("rejoined").await_tasks().partitions(), [0])
         self.assertEqual(committed(self.node, "app", "in"), 1)
 
 
