@@ -78,13 +78,16 @@ void Replica::Reschedule() {
   options_.ticks->Set(*slot_, raft_->ticks_until_due(), idle ? beats : 1);
 }
 
-bool Replica::NeedsEveryTick() const { return always_ticked_ || transfer_.active() || damaged() || !raft_; }
+bool Replica::NeedsEveryTick() const {
+  return always_ticked_ || transfer_.active() || damaged() || !raft_ || in_doubt_ != nullptr;
+}
 
-// Only groups with other members, or without a leader, need ticks; and one that waits for a repair to start.
+// Only groups with other members, or without a leader, need ticks; and one that waits for a repair to start, or for
+// the end of its doubt.
 bool Replica::needs_ticks() const {
   if (failed_ || refused_) return false;
   if (!raft_) return damaged();
-  return !Alone() || repair_.unreadable() || raft_->soft_state().role != raft::Role::kLeader;
+  return !Alone() || repair_.unreadable() || in_doubt_ != nullptr || raft_->soft_state().role != raft::Role::kLeader;
 }
 
 // Asked after every step, hence without building the list of members.
