@@ -24,6 +24,13 @@ def files_below(sink, cluster_id):
     return {path.relative_to(sink): path.read_bytes() for path in sink.rglob("*") if path.is_file() and cluster_id in path.parts}
 
 
+def without_members(content):
+    """A restore makes members join again, because their positions may be beyond the restored logs."""
+    emptied = {"state": "Empty", "protocol": "", "members": []}
+    return content | {"groups": {name: group | emptied if "members" in group else group
+                                 for name, group in content["groups"].items()}}
+
+
 class StretchedChecks(Checks):
     def check_content(self, nodes, content):
         await_no_problems(lambda: differences(content, nodes.content()), "the cluster has the expected content")
@@ -58,10 +65,10 @@ class StretchedChecks(Checks):
             expected = stored.unpack(archive)
             self.assertEqual(offline(stored, "verify")["problems"], [])
             with restored_from(stored.sink, BUILD) as nodes:
-                self.check_content(nodes, expected["restored"])
+                self.check_content(nodes, without_members(expected["restored"]))
                 nodes.kill()
                 nodes.start()
-                self.check_content(nodes, expected["restored"])
+                self.check_content(nodes, without_members(expected["restored"]))
                 self.check_access(nodes)
                 nodes.stop()
                 old = expected["placement"]["cluster_id"]
