@@ -315,6 +315,7 @@ class OneNode(ClusterTest):
             producer.produce("t", b"the only copy")
             self.assertEqual(producer.flush(deadline_for(30)), 0)
             await_published(node, node.root / "chronik.toml", ["t"])
+            node.await_event(lambda: any(sink.bucket.rglob("archived/[0-9]*")), 30, "a receipt")
             node.kill()
             shutil.rmtree(node.data_dir)
             for path in objects(sink):
@@ -324,6 +325,13 @@ class OneNode(ClusterTest):
             self.assertIn("its manifest is missing", self.refusal(node, "--restore")[1])
             self.assertEqual(json.loads(offline(config, "set-aside", "--drop").stdout)["groups"][0]["state"], "kept")
             self.assertIn("the only copy", offline(config, "set-aside", "--export").stdout)
+            # Without the receipt, this is what a node leaves that dies in its first upload.
+            for path in sink.bucket.rglob("archived/*"):
+                path.unlink()
+            self.assertEqual(json.loads(offline(config, "set-aside", "--drop").stdout)["groups"][0]["state"], "kept")
+            node.args.append("--restore")
+            node.start()
+            self.assertIn("as their first manifest was not uploaded", node.log)
 
     def test_a_backup_takes_the_archive_over_and_the_newer_chunks_stay_until_they_are_dropped(self):
         def set_aside(*flags):

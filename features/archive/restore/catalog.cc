@@ -15,6 +15,7 @@
 #include "kernel/archive/sweep.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/snapshot.h"
+#include "kernel/metadata/topic_restore.h"
 
 namespace chronik::restore {
 namespace {
@@ -104,6 +105,7 @@ Result<metadata::ImagePtr> Catalog::ReadImage(const std::string& cluster_id) {
   if (!bytes.ok()) return bytes.error();
   auto image = metadata::DecodeImage(*bytes);
   if (!image.ok()) return Naming(archive::MetadataPrefix(id), image.error());
+  if ((*image)->cluster_version() >= metadata::kFullBackupVersion) clusters_with_receipts_.insert(id);
   if ((*image)->cluster_id() == id) return image;
   return Error{ErrorCode::kCorrupt, "the metadata below " + id + " belongs to cluster " + (*image)->cluster_id()};
 }
@@ -112,9 +114,16 @@ Result<archive::Manifest> Catalog::ReadManifest(const std::string& cluster_id, G
   const std::string prefix = archive::PartitionPrefix(cluster_id, group);
   for (int attempt = 1;; ++attempt) {
     archive::ManifestKeys keys;
-    for (auto at = objects_.lower_bound({prefix}); at != objects_.end() && at->key.starts_with(prefix); ++at)
+    std::set<uint64_t> numbers;  // of the chunks, their first indexes
+    for (auto at = objects_.lower_bound({prefix}); at != objects_.end() && at->key.starts_with(prefix); ++at) {
       keys.Add(at->key);
-    if (keys.any.empty() && !receipts_.contains(archive::ReceiptKey(cluster_id, group))) return archive::Manifest{};
+      numbers.insert(archive::ParseKey(at->key).value().number);
+    }
+    // A leader that dies between the first chunk and its manifest leaves that chunk, and so may each successor.
+    const bool is_unfinished =
+        keys.whole.empty() && keys.tail.empty() && numbers.size() == 1 && clusters_with_receipts_.contains(cluster_id);
+    if ((keys.any.empty() || is_unfinished) && !receipts_.contains(archive::ReceiptKey(cluster_id, group)))
+      return archive::Manifest{};
     // A listing can miss a manifest that is being replaced.
     const char* const missing = keys.any.empty() ? " was archived, but all its objects are missing"
                                                  : " has chunks, but its manifest is missing";
@@ -241,6 +250,11 @@ Result<std::vector<UnnamedChunks>> Catalog::FindUnnamed(const metadata::Metadata
     if (!manifest.ok()) {
       if (!IsDamage(manifest.error())) return manifest.error();
       all.push_back({group, topic, place->partition, "their manifest is missing or damaged", false, std::move(chunks)});
+      continue;
+    }
+    if (manifest->version == 0) {
+      all.push_back(
+          {group, topic, place->partition, "their first manifest was not uploaded", false, std::move(chunks)});
       continue;
     }
     archive::PartitionSweep sweep(image.cluster_id(), group, *manifest, {.term = manifest->term, .compacted = true});

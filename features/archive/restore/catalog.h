@@ -56,8 +56,8 @@ class Catalog {
   // The newest metadata of a cluster; of the only one if `cluster_id` is empty. kNotFound and kInvalidArgument name the
   // clusters that there are.
   Result<metadata::ImagePtr> ReadImage(const std::string& cluster_id);
-  // The newest one; of version 0 if the partition has not been archived. kNotFound if it has chunks or a receipt, but
-  // no manifest.
+  // The newest one; of version 0 if the partition has not been archived. kNotFound if it has a receipt or chunks, but
+  // no manifest. After ReadImage, an unfinished first upload counts as not archived.
   Result<archive::Manifest> ReadManifest(const std::string& cluster_id, GroupId group);
 
   // The latest time that the sink gives for an image, a manifest or a chunk whose key begins with `prefix`.
@@ -99,6 +99,7 @@ class Catalog {
   std::set<archive::Object, ByKey> objects_;
   std::set<std::string> receipts_;  // their keys
   std::set<std::string> backups_;   // likewise
+  std::set<std::string> clusters_with_receipts_;
   std::deque<archive::Object> expected_;
   std::map<std::string, std::future<Result<Bytes>>> fetched_;  // whole chunks, by key
 };
