@@ -8,6 +8,7 @@
 #include "kernel/base/log.h"
 #include "kernel/base/mutation.h"
 #include "kernel/metadata/topic_name.h"
+#include "kernel/partition/shard_archive.h"
 #include "kernel/records/validate.h"
 
 namespace chronik::partition {
@@ -25,6 +26,13 @@ constexpr int kRestPerWork =
 // The cleaner looks at every partition after each pass of any of them.
 constexpr Duration kBetweenQuestions = std::chrono::milliseconds(250);
 constexpr LogIndex kOnlyStatus{1};  // as CompactionStatus::wanted, it asks for no pass
+
+// The other partitions of a transaction upload it within archive.max_delay and the time of an upload. A marker waits
+// for up to two of these periods, which must not exceed max.compaction.lag.ms.
+Duration WaitForOtherUploads(const archive::Options& options, const metadata::TopicSettings& settings) {
+  const auto wanted = std::chrono::ceil<std::chrono::milliseconds>(options.max_delay * 5 / 4);
+  return std::min(wanted, std::chrono::milliseconds(settings.max_compaction_lag_ms / 2));
+}
 
 }  // namespace
 
@@ -150,13 +158,20 @@ bool LogCompaction::LeftoversCanGo() {
   return false;
 }
 
-// A restore aborts the transactions that are open where the archive ends, so their records must not supersede others.
+// A restore aborts the transactions that the archive does not have whole, so their records must not supersede others.
 void LogCompaction::NoteArchivedTransactions() {
-  const auto is_archived = [this](Offset end) { return !archive_.enabled() || end <= archive_.manifest().end.offset; };
-  if (!is_archived(sampled_end_)) return;
+  const Instant now = executor_.Now();
+  const auto is_archived = [&] {
+    return !archive_.enabled() || (sampled_end_ <= archive_.manifest().end.offset &&
+                                   sampled_at_ <= now - WaitForOtherUploads(archive_.shard()->options(), settings_));
+  };
+  if (!is_archived()) return;
+  archived_stable_ = sampled_stable_;
+  if (sampled_end_ == replica_.high_watermark()) return;
+  sampled_at_ = now;
   sampled_end_ = replica_.high_watermark();
-  archived_stable_ = std::exchange(sampled_stable_, producers_.transactions().LastStableOffset(sampled_end_));
-  if (is_archived(sampled_end_)) archived_stable_ = sampled_stable_;
+  sampled_stable_ = producers_.transactions().LastStableOffset(sampled_end_);
+  if (is_archived()) archived_stable_ = sampled_stable_;
 }
 
 double LogCompaction::Urgency() {

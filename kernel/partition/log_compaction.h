@@ -132,9 +132,10 @@ class LogCompaction {
   WallTime last_pass_;
   TombstoneHorizon horizon_;
   LogIndex wanted_;         // another replica waits until the entries before it are compacted here
-  Offset archived_stable_;  // the transactions before it have their markers in the archive
+  Offset archived_stable_;  // the transactions before it have their markers in the archives of all their partitions
   Offset sampled_stable_;   // the last stable offset when the high watermark was sampled_end_
   Offset sampled_end_;
+  Instant sampled_at_ = Instant::min();
   int failures_ = 0;  // in a row
   Instant again_{};   // not before
   bool paused_ = false;

@@ -146,6 +146,22 @@ class Backup(ClusterTest):
         self.assertEqual(code, 11)
         self.assertIn("has uploaded up to 3", report["problems"][0]["message"])
 
+    def test_compaction_spares_a_transaction_that_a_restore_may_have_to_abort(self):
+        node = self.enterContext(Chronikd(config=self.config, env={"CHRONIK_BROKER_LOG_CLEANER_BACKOFF": "100ms"}))
+        for topic in "ledger", "witness":
+            create(node.address, topic, config={"cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0"})
+        plain, bank = new_producer(node.address), new_producer(node.address, {"transactional.id": "bank"})
+        bank.init_transactions(deadline_for(60))
+        for value in "1", "2", "3":
+            bank.begin_transaction()
+            bank.produce("ledger", value, "key")
+            bank.commit_transaction(deadline_for(60))
+            plain.produce("witness", value, "key")
+            self.assertEqual(plain.flush(deadline_for(60)), 0)
+            self.run_ctl(node, "archive", "flush", "--wait")
+            node.await_event(lambda value=value: read_all(node.address, "witness") == [value.encode()], 60, "compaction")
+        self.assertEqual(read_all(node.address, "ledger"), [b"1", b"2", b"3"])
+
     def test_a_transaction_is_restored_whole_or_not_at_all(self):
         node = self.start()
         create(node.address, "debits", config={"remote.storage.enable": "true"})
