@@ -211,6 +211,22 @@ TEST_F(DroppedCommitsTest, AnIdleLaneSyncsItsReceipt) {
   disk_->Release();
 }
 
+TEST_F(DroppedCommitsTest, AYoungJournalThatIsRemovedIsMissed) {
+  Options options = Roomy();
+  options.receipt_sync_ns = 1'000'000;
+  Restart(options);
+  disk_->HoldNextSync("/receipts");
+  ASSERT_TRUE(rig_->Open(3, 1).ok());
+  Append(3, 1);
+  disk_->AwaitHeld();
+  disk_->Disconnect();
+  disk_->Release();
+  rig_.reset();
+  ASSERT_EQ(disk_->Mount()->Remove(Journal().back()), 0);
+  EXPECT_EQ(RefusedStart(), CHR_E_CORRUPT);
+  EXPECT_THAT(message_, testing::HasSubstr("the journal files of lane 1 are missing"));
+}
+
 TEST_F(DroppedCommitsTest, AKillLosesNoDeferredAppend) {
   rig_->SetHints(CHR_LOG_DEFER_SYNC);
   Append(1, 1);

@@ -145,7 +145,14 @@ void JournalWriter::SyncReceiptInBackground() {
   Receipts& receipts = store_.receipts();
   if (!receipts.ClaimSync()) return;
   has_unsynced_receipt_ = false;
-  if (!store_.PostBlocking([&receipts] { receipts.Sync(); })) receipts.Sync();
+  // Only a row in the mark tells a start that this journal has existed.
+  const FlushMark::Frame first{{store_.run(), lane_}, 1};
+  store_.mark().Note(first);
+  const auto sync = [&receipts, &mark = store_.mark(), first] {
+    (void)mark.Cover(first);
+    receipts.Sync();
+  };
+  if (!store_.PostBlocking(sync)) sync();
 }
 
 bool JournalWriter::IsSyncDue() const {
