@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "features/archive/service.h"
 #include "tests/simulation/brokers/entry_counter.h"
 #include "tests/simulation/swarm/audit.h"
 #include "tests/simulation/swarm/operations.h"
@@ -31,6 +32,17 @@ void CorruptOnlyCopy(World& world, Traffic& traffic) {
   while (!FlipBitInSegment(world, 0, "/groups/" + std::to_string(ref.group.value) + "-")) traffic.RunFor(1s);
   ForgetTopic(world, ref.topic);
   Restart(world, 0);
+  if (!world.keeps_deleted) return;
+  // The archive cannot keep the corrupt records, so only an operator who accepts that can delete them.
+  world.client.Await("a topic is not deleted, although the loss is accepted", [&] {
+    const metadata::ImagePtr image = world.cluster.NewestImage();
+    const metadata::TopicPtr topic = image ? image->FindTopic(ref.topic) : nullptr;
+    if (!topic) return image != nullptr;
+    std::ignore = world.client.Administer<void>(0, [&](broker::BrokerNode& node, auto answer) {
+      broker::Command(node, &undelete::Service::DeleteAcceptingLoss, topic->name, std::string(), answer);
+    });
+    return false;
+  });
 }
 
 // Many tiered partitions, each of which may fill the response, stand before one with local records.
