@@ -51,14 +51,16 @@ class DroppedCommitsTest : public StoreTest {
   std::optional<LastEntry> DroppedOf(uint64_t id) { return rig_->store().dropped_commits().Find(id); }
   bool KeptDeferred(uint64_t id) { return !rig_->store().lost_deferred().Find(id); }
 
-  // Group 1 appends until the power goes, in the disk's operation of that number.
-  void CutPowerInAppends(uint64_t operation, size_t bytes, const Options& options) {
-    disk_->CrashAfter(operation);
+  // Group 1 appends until the power goes, when a sync of such a file has written some of its sectors.
+  void CutPowerInSyncOf(const std::string& path_part, size_t bytes, const Options& options) {
+    disk_->FailSync(path_part);
     for (;;) {
       const auto entries = Continue(model_[1], 3, bytes);
       if (rig_->Wait(rig_->Append(1, entries)) != CHR_OK) break;
       model_[1].Append(entries);
     }
+    disk_->Crash();
+    disk_->FailSync("");
     PowerCut(options);
     for (const uint64_t id : {1, 2}) ASSERT_TRUE(rig_->Open(id).ok());
     ASSERT_EQ(rig_->ReadImage(1, &model_[1]), CHR_OK);
@@ -182,7 +184,7 @@ TEST_F(DroppedCommitsTest, NoPowerCutInARecycledJournalLeavesADoubt) {
   for (uint64_t cut = 0; cut < 30; ++cut) {
     SCOPED_TRACE(cut);
     while (!IsRecycled(Journal().back())) Append(1, 1, 3000);
-    ASSERT_NO_FATAL_FAILURE(CutPowerInAppends(1 + (cut % 4), 900, SmallOptions()));
+    ASSERT_NO_FATAL_FAILURE(CutPowerInSyncOf("/journal/", 900, SmallOptions()));
     ASSERT_TRUE(disk_->Files("/dropped").empty());
   }
 }
@@ -192,7 +194,7 @@ TEST_F(DroppedCommitsTest, NoPowerCutInASegmentLeavesADoubt) {
     SCOPED_TRACE(cut);
     for (int i = 0; i < 2; ++i) Append(1, 1, 1100);
     // What an earlier cut has left behind the segment's end is longer than those two.
-    ASSERT_NO_FATAL_FAILURE(CutPowerInAppends(1 + (cut % 6), 3000, Roomy()));
+    ASSERT_NO_FATAL_FAILURE(CutPowerInSyncOf(".log", 3000, Roomy()));
     ASSERT_TRUE(disk_->Files("/dropped").empty());
   }
 }
