@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "kernel/archive/purged_topic.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/metadata/topic_restore.h"
 #include "kernel/partition/shard_archive.h"
@@ -10,8 +11,11 @@
 namespace chronik::partition {
 
 // A coordinator deletes only records that it has written again. But a restore needs the decisions about transactions,
-// and the offsets from before them, for as long as one of their partitions may not be uploaded.
+// and the offsets from before them, for as long as one of their partitions may not be uploaded. It also takes
+// Kafka Streams back to offsets whose records the application has purged since.
 Duration DeletedRecordsLifetime(const PartitionContext& partition, const archive::Options& options) {
+  if (archive::IsPurgedByItsReader(partition.topic))
+    return std::max<Duration>(2 * options.max_delay, options.keep_deleted);
   return metadata::IsInternalTopic(partition.topic) ? 2 * options.max_delay : options.keep_deleted;
 }
 

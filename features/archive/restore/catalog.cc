@@ -11,6 +11,7 @@
 #include "kernel/archive/block.h"
 #include "kernel/archive/flush_time.h"
 #include "kernel/archive/manifest_keys.h"
+#include "kernel/archive/purged_topic.h"
 #include "kernel/archive/receipt.h"
 #include "kernel/archive/sweep.h"
 #include "kernel/metadata/config_value.h"
@@ -170,6 +171,37 @@ Result<std::vector<archive::Chunk>> Catalog::WithBackups(const std::string& clus
     if (backup.ok()) history.Prepend(*backup);
   }
   return std::move(history.chunks);
+}
+
+Result<archive::Manifest> Catalog::ReadManifestToRestore(const std::string& cluster_id, GroupId group,
+                                                         std::string_view topic, std::chrono::milliseconds upload_lag) {
+  Result<archive::Manifest> manifest = ReadManifest(cluster_id, group);
+  if (!manifest.ok() || !archive::IsPurgedByItsReader(topic)) return manifest;
+  const std::vector<std::string> keys = BackupsOf(cluster_id, group);
+  const auto deleted_at = [&](const std::string& key) {
+    return archive::ParseBackupKey(cluster_id, key).value_or(archive::ParsedBackupKey{}).deleted_at;
+  };
+  for (const std::string& key : std::views::reverse(keys)) {
+    if (deleted_at(key) < deleted_at(keys.back()) - upload_lag) break;
+    const Result<archive::Backup> backup = ReadBackup(key);
+    if (!backup.ok() && !IsDamage(backup.error())) return backup.error();
+    if (!backup.ok() || !Prepend(cluster_id, group, *backup, *manifest)) break;
+  }
+  return manifest;
+}
+
+bool Catalog::Prepend(const std::string& cluster_id, GroupId group, const archive::Backup& backup,
+                      archive::Manifest& manifest) {
+  std::vector<archive::Chunk>& chunks = manifest.chunks;
+  const auto begin = [&] { return chunks.empty() ? manifest.end.index + 1 : chunks.front().first; };
+  for (const archive::Chunk& chunk : std::views::reverse(backup.chunks)) {
+    if (chunk.first < begin()) {
+      if (chunk.last + 1 != begin() || !CheckListed(cluster_id, group, chunk).ok()) return false;
+      chunks.insert(chunks.begin(), chunk);
+    }
+    if (!chunks.empty()) manifest.start = std::min(manifest.start, std::max(backup.start, chunks.front().base_offset));
+  }
+  return true;
 }
 
 Status Catalog::CheckListed(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk) {

@@ -74,6 +74,11 @@ class Catalog {
   Result<std::vector<archive::Chunk>> WithBackups(const std::string& cluster_id, GroupId group,
                                                   const archive::Manifest& manifest);
 
+  // ReadManifest for a restore. Where archive/purged_topic.h applies, it begins with the records that were deleted
+  // within `upload_lag` before the last deletion.
+  Result<archive::Manifest> ReadManifestToRestore(const std::string& cluster_id, GroupId group, std::string_view topic,
+                                                  std::chrono::milliseconds upload_lag);
+
   // Whether the chunk was listed, with its size.
   Status CheckListed(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk);
   // Checks each block and hands it to `visit`, in order, until that fails.
@@ -91,6 +96,9 @@ class Catalog {
     bool operator()(const archive::Object& a, const archive::Object& b) const { return a.key < b.key; }
   };
 
+  // Returns whether all chunks of `backup` before the manifest's start are there, and continue each other.
+  bool Prepend(const std::string& cluster_id, GroupId group, const archive::Backup& backup,
+               archive::Manifest& manifest);
   void FetchAhead();
   Status List(const std::string& prefix);
   Result<Bytes> ReadNewest(const std::string& prefix, archive::ParsedKey::Kind kind);

@@ -253,7 +253,8 @@ class PartitionRestore {
 }  // namespace
 
 Result<RestoredPartition> RestorePartition(const PartitionSource& source, const RestoreTarget& target) {
-  auto manifest = source.catalog.ReadManifest(source.cluster_id, source.group);
+  auto manifest =
+      source.catalog.ReadManifestToRestore(source.cluster_id, source.group, source.topic, target.upload_lag);
   if (manifest.ok()) return PartitionRestore(source, target, *std::move(manifest)).Run();
   if (!target.skip_damaged || !IsDamage(manifest.error())) return manifest.error();
   auto empty = PartitionRestore(source, target, {}).Run();

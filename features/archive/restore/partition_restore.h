@@ -22,6 +22,7 @@ struct PartitionSource {
   metadata::LinkPhase link = metadata::LinkPhase::kNone;
   const metadata::TopicSettings* segment_limits = nullptr;  // null if the cluster version has no segments
   std::set<Offset> undone = {};                             // see Cut
+  std::string topic = {};
 };
 
 // The result lacks the partition's name.

@@ -80,7 +80,8 @@ Status RestoreTopic(Catalog& catalog, const metadata::MetadataImage& archived, c
                                  topic.name == kOffsetsTopic ? &offsets : nullptr,
                                  settings.link,
                                  has_segments ? &settings : nullptr,
-                                 undone};
+                                 undone,
+                                 topic.name};
     auto restored = RestorePartition(source, target);
     if (!restored.ok()) {
       const char* const hint = IsDamage(restored.error()) ? "; --restore-skip-damaged restores what follows" : "";

@@ -100,7 +100,7 @@ class TransactionScan {
 
   // Damage is left to the restore of the partition, which reports it or skips it.
   Result<ArchivedTail> ReadTail(const metadata::Topic& topic, GroupId group, WallTime from) {
-    const auto manifest = catalog_.ReadManifest(source_.cluster_id(), group);
+    const auto manifest = catalog_.ReadManifestToRestore(source_.cluster_id(), group, topic.name, target_.upload_lag);
     if (!manifest.ok() && !IsDamage(manifest.error())) return manifest.error();
     // A copy has the transactions of another cluster. Its name may have had this cluster's, before a failback.
     const metadata::TopicLink link = metadata::TopicLinkOf(topic.configs);
