@@ -31,15 +31,16 @@ void Flusher::Flush(Callback<Result<std::vector<Unarchived>>> done) {
     const Status known =
         metadata::RequireVersion(image->cluster_version(), metadata::kFullBackupVersion, "flushing the archive");
     if (!known.ok()) return done(known.error());
-    AskLeaders(
-        [image, done = std::move(done)](const Reports& reports) mutable { done(FindUnarchived(*image, reports)); });
+    AskLeaders({Order::Kind::kFlush}, [image, done = std::move(done)](const Reports& reports) mutable {
+      done(FindUnarchived(*image, reports));
+    });
   });
 }
 
 // The time of a complete flush spares a restore from guessing why a marker is missing. It can do without.
-void Flusher::AskLeaders(Callback<Reports> done) {
+void Flusher::AskLeaders(const Order& order, Callback<Reports> done) {
   const WallTime began = context_.shards.at(ShardId(0)).agreed_clock.Now(context_.executor);
-  agent_.AskLeaders({Order::Kind::kFlush}, [this, began, done = std::move(done)](Reports reports) mutable {
+  agent_.AskLeaders(order, [this, began, done = std::move(done)](Reports reports) mutable {
     const metadata::MetadataImage& image = *context_.state().image;
     if (!context_.serving() || image.cluster_version() < archive::kFlushTimeVersion ||
         !image.FindTopic(coordinator::kTransactionsTopic) || !FindUnarchived(image, reports).empty())
@@ -57,18 +58,36 @@ void Flusher::AskLeaders(Callback<Reports> done) {
 
 void Flusher::Finish(broker::StopDuty::Step step, Duration timeout, Callback<Status> done) {
   if (!context_.serving() || !context_.archives() || controller_.archiver() == nullptr) return done({});
-  const bool is_last = step == broker::StopDuty::Step::kAfterClients;
-  const std::set<NodeId> alive = context_.AliveNodes();
-  StopFlush flush(GroupsToArchive(*context_.state().image, context_.self(), is_last ? &alive : nullptr));
-  if (flush.done()) return done({});
-  const Instant now = context_.executor.Now();
-  Poll(std::make_shared<Stopping>(
-      Stopping{std::move(flush), now + timeout, is_last ? kStopPatience : Duration(0), now, std::move(done)}));
+  agent_.OnLeaving();
+  const Instant deadline = context_.executor.Now() + timeout;
+  if (step == broker::StopDuty::Step::kBeforeHandOver)
+    return Await(nullptr, {Order::Kind::kFlush}, deadline, std::move(done));
+  if (context_.state().image->cluster_version() < kLastFlushVersion) {
+    const std::set<NodeId> alive = context_.AliveNodes();
+    return Await(&alive, {Order::Kind::kFlush}, deadline, std::move(done));
+  }
+  // Nodes that stop together are alive to each other until it is too late.
+  agent_.AskLeaders({Order::Kind::kLastFlush},
+                    [this, deadline, done = std::move(done)](const Reports& reports) mutable {
+                      Await(&reports.staying, {Order::Kind::kLastFlush}, deadline, std::move(done));
+                    });
+}
+
+// Producers that went on through other nodes would always leave a tail, which nobody can upload without a majority.
+void Flusher::Await(const std::set<NodeId>* staying, Order order, Instant deadline, Callback<Status> done) {
+  auto groups = GroupsToArchive(*context_.state().image, context_.self(), staying);
+  if (groups.empty()) return done({});
+  if (order.kind == Order::Kind::kLastFlush) {
+    for (const auto& [group, name] : groups) order.paused.insert(group);
+  }
+  const Duration patience = staying != nullptr ? kStopPatience : Duration(0);
+  Poll(std::make_shared<Stopping>(Stopping{StopFlush(std::move(groups)), deadline, patience, context_.executor.Now(),
+                                           std::move(done), std::move(order)}));
 }
 
 void Flusher::Poll(const std::shared_ptr<Stopping>& stopping) {
   if (!context_.serving()) return stopping->done(controller::ShuttingDown());
-  AskLeaders([this, stopping](Reports leaders) {
+  AskLeaders(stopping->order, [this, stopping](Reports leaders) {
     agent_.AskReplicas([this, stopping, leaders = std::move(leaders)](const Reports& local) {
       stopping->flush.Update(leaders, local);
       OnPolled(stopping);

@@ -29,9 +29,12 @@ class Flusher {
     Duration patience;   // with a sink that fails
     Instant working_at;  // when the uploads were last seen in progress
     Callback<Status> done;
+    Order order;
   };
 
-  void AskLeaders(Callback<Reports> done);
+  void AskLeaders(const Order& order, Callback<Reports> done);
+  // `staying` is null for the first step. Otherwise the partitions that have no majority among them are awaited.
+  void Await(const std::set<NodeId>* staying, Order order, Instant deadline, Callback<Status> done);
   void Poll(const std::shared_ptr<Stopping>& stopping);
   void OnPolled(const std::shared_ptr<Stopping>& stopping);
 

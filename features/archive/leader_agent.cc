@@ -13,6 +13,7 @@
 #include "kernel/coordinator/group_host.h"
 #include "kernel/coordinator/txn_host.h"
 #include "kernel/metadata/deletion_attempt.h"
+#include "kernel/metadata/topic_name.h"
 #include "kernel/metadata/topic_restore.h"
 
 namespace chronik::undelete {
@@ -31,6 +32,7 @@ Callback<std::vector<Reports>> Joining(Callback<Reports> done) {
         if (Report& known = all.by_group[group]; report.end >= known.end) known = report;
       }
       all.offsets.insert(all.offsets.end(), part.offsets.begin(), part.offsets.end());
+      all.staying.insert(part.staying.begin(), part.staying.end());
     }
     done(std::move(all));
   };
@@ -53,7 +55,7 @@ bool SurveysAll(const Order& order) { return order.kind == Order::Kind::kReport 
 // The nodes that may lead a partition which the order concerns. This node may not have heard of the latest election.
 std::set<NodeId> ReceiversOf(const Order& order, const metadata::MetadataImage& image) {
   std::set<NodeId> nodes;
-  if (order.kind == Order::Kind::kFlush || SurveysAll(order)) {
+  if (order.flushes() || SurveysAll(order)) {
     for (const metadata::Broker& broker : image.Brokers()) nodes.insert(broker.id);
   } else if (const metadata::TopicPtr topic = AddresseeOf(order, image)) {
     for (const metadata::Partition& partition : topic->partitions) {
@@ -71,6 +73,15 @@ Report Flush(partition::Partition& leader) {
           end,
           flushed.ok(),
           flushed.ok() ? "" : flushed.error().message};
+}
+
+// Followers pause too, because one of them may be elected. A coordinator must go on, to end its transactions.
+void PauseProducers(const partition::ShardState& shard, const std::set<GroupId>& groups) {
+  for (const GroupId group : groups) {
+    partition::Partition* const replica = shard.Find(group);
+    if (replica != nullptr && !metadata::IsInternalTopic(replica->context().topic))
+      replica->context().frozen_until = shard.executor.Now() + kOrderLifetime;
+  }
 }
 
 Reports FlushAll(const partition::ShardState& shard, const metadata::MetadataImage& image) {
@@ -216,14 +227,18 @@ void LeaderAgent::AskCoordinators(const Order& order, Callback<Result<GroupOffse
 void LeaderAgent::Receive(const Order& order, Callback<Reports> done) {
   if (!context_.serving()) return done({});
   std::map<GroupId, Report> of_metadata;
-  if (order.kind == Order::Kind::kFlush && controller_.metadata().leads() && controller_.archiver() != nullptr) {
+  if (order.flushes() && controller_.metadata().leads() && controller_.archiver() != nullptr) {
     const Status flushed = controller_.archiver()->Flush();
     of_metadata[kMetaGroup] = {.done = flushed.ok(), .problem = flushed.ok() ? "" : flushed.error().message};
   }
-  auto respond = [of_metadata, extended = context_.state().image->cluster_version() >= metadata::kFullBackupVersion,
+  std::set<NodeId> staying;
+  if (order.kind == Order::Kind::kLastFlush && !leaving_) staying.insert(context_.self());
+  auto respond = [of_metadata, staying,
+                  extended = context_.state().image->cluster_version() >= metadata::kFullBackupVersion,
                   done = std::move(done)](Reports reports) mutable {
     reports.by_group.merge(of_metadata);
     reports.extended = extended;
+    reports.staying = staying;
     done(std::move(reports));
   };
   if (order.kind == Order::Kind::kAbortTransactions) return coordinators_.AbortTransactions(order, std::move(respond));
@@ -243,7 +258,8 @@ void LeaderAgent::AskShards(const Order& order, Callback<Reports> done) {
 
 Reports LeaderAgent::CarryOut(const Order& order, const partition::ShardState& shard,
                               const metadata::MetadataImage& image) {
-  if (order.kind == Order::Kind::kFlush) return FlushAll(shard, image);
+  PauseProducers(shard, order.paused);
+  if (order.flushes()) return FlushAll(shard, image);
   Reports reports;
   const metadata::TopicPtr topic = image.FindTopic(order.topic);
   if (!topic) return reports;

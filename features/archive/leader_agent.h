@@ -28,6 +28,9 @@ class LeaderAgent {
   // Shard 0. For an order about groups; fails unless all coordinators have carried it out.
   void AskCoordinators(const Order& order, Callback<Result<GroupOffsets>> done);
 
+  // Shard 0. This node has begun to stop, so no other one may count on it for a majority.
+  void OnLeaving() { leaving_ = true; }
+
   // On the partition's shard.
   void OnClosing(GroupId group) { RefillsBeside(group).erase(group); }
 
@@ -46,6 +49,7 @@ class LeaderAgent {
   Freezer& freezer_;
   CoordinatorAgent coordinators_;
   std::vector<Refills> refills_;  // by shard
+  bool leaving_ = false;
 };
 
 }  // namespace chronik::undelete

@@ -24,6 +24,7 @@ void Write(WireWriter& out, const Order& message) {
   out.Put(message.topic);
   if (message.kind == Order::Kind::kAbortTransactions) PutIds(out, message.producers);
   if (message.kind == Order::Kind::kFreezeAndArchive && message.attempt > 0) out.Put(message.attempt);
+  if (message.kind == Order::Kind::kLastFlush) PutIds(out, message.paused);
   if (!message.concerns_groups()) return;
   out.PutCount(message.ends.size());
   for (const auto& [partition, end] : message.ends) {
@@ -35,7 +36,8 @@ void Write(WireWriter& out, const Order& message) {
 
 void Read(WireReader& in, Order& message) {
   message = {static_cast<Order::Kind>(in.Take<uint8_t>()), in.TakeTopicId()};
-  if (message.kind > Order::Kind::kLowerOffsets) in.Fail();
+  if (message.kind > Order::Kind::kLastFlush) in.Fail();
+  if (message.kind == Order::Kind::kLastFlush) message.paused = TakeIds<GroupId>(in);
   if (message.kind == Order::Kind::kAbortTransactions) message.producers = TakeIds<ProducerId>(in);
   if (message.kind == Order::Kind::kFreezeAndArchive && in.left() > 0) message.attempt = in.Take<uint64_t>();
   if (message.attempt > INT64_MAX) in.Fail();
@@ -63,6 +65,7 @@ void Write(WireWriter& out, const Reports& message) {
     PutIds(out, report.open_transactions);
   }
   PutGroupOffsets(out, message.offsets);
+  if (!message.staying.empty()) PutIds(out, message.staying);
 }
 
 void Read(WireReader& in, Reports& message) {
@@ -78,6 +81,7 @@ void Read(WireReader& in, Reports& message) {
     report.open_transactions = TakeIds<ProducerId>(in);
   }
   message.offsets = TakeGroupOffsets(in);
+  if (in.left() > 0) message.staying = TakeIds<NodeId>(in);
 }
 
 }  // namespace chronik::undelete

@@ -29,6 +29,8 @@ struct Order {
     kListOffsets,
     kRestoreOffsets,  // those of the topic's source, up to `ends`
     kLowerOffsets,    // to `ends`; only a node of release 0.5.0 sends it
+    // From cluster version 6 on:
+    kLastFlush,  // kFlush by a node that stops; the partitions `paused` take no records meanwhile
   };
   Kind kind = Kind::kReport;
   TopicId topic = {};
@@ -36,9 +38,12 @@ struct Order {
   std::set<GroupId> finished = {};  // partitions of __consumer_offsets that have carried it out, and are left alone
   std::set<ProducerId> producers = {};
   uint64_t attempt = 0;  // for kFreezeAndArchive; 0 before cluster version 5
+  std::set<GroupId> paused = {};
 
-  bool concerns_groups() const { return kind >= Kind::kListOffsets; }
+  bool concerns_groups() const { return kind >= Kind::kListOffsets && kind <= Kind::kLowerOffsets; }
+  bool flushes() const { return kind == Kind::kFlush || kind == Kind::kLastFlush; }
 };
+inline constexpr metadata::ClusterVersion kLastFlushVersion = 6;
 inline constexpr std::chrono::seconds kOrderLifetime{4};
 
 struct Report {
@@ -56,6 +61,7 @@ struct Reports {
   std::map<GroupId, Report> by_group;
   GroupOffsets offsets = {};
   bool extended = false;  // `offsets` and the fields for kFreezeAndArchive are sent; this needs cluster version 5
+  std::set<NodeId> staying = {};  // for kLastFlush: the nodes that have answered, and have not begun to stop
 
   Report Of(GroupId group) const {
     return by_group.contains(group) ? by_group.at(group) : Report{.problem = "it has no leader"};

@@ -58,9 +58,10 @@ bool StopFlush::stuck() const {
 Error StopFlush::WhatIsLeft() const {
   const Goal& last = goals_.rbegin()->second;
   const std::string more = goals_.size() > 1 ? ", and " + std::to_string(goals_.size() - 1) + " more" : "";
-  return {ErrorCode::kTimedOut,
-          "the archive is not complete: " + last.name + " (" + last.problem + ")" + more +
-              ". Keep this node's data, start it again and run `chronikctl archive flush --wait`"};
+  return {
+      ErrorCode::kTimedOut,
+      "the archive is not complete: " + last.name + " (" + last.problem + ")" + more +
+          ". Keep this node's data, start a majority of the nodes again, and run `chronikctl archive flush --wait`"};
 }
 
 }  // namespace chronik::undelete

@@ -477,7 +477,7 @@ bool Node::Stop() {
   if (is_orderly) std::ignore = n.AwaitStopDuty(broker::StopDuty::Step::kBeforeHandOver);
   if (n.HandOver() && n.server) n.server->AwaitQuiet(kQuietBeforeStop, kLongestFarewell);
   if (n.server) n.server->Stop(deadline);
-  n.stop_is_unfinished = is_orderly && !n.AwaitStopDuty(broker::StopDuty::Step::kAfterClients).ok();
+  n.stop_is_unfinished = !n.FinishStopDuty(is_orderly);
   if (n.security) n.security->StopChecks();
   n.authenticator.Stop();
   n.WithdrawStatus();

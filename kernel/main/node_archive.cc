@@ -71,6 +71,22 @@ Status Node::Impl::AwaitStopDuty(broker::StopDuty::Step step) {
   return status;
 }
 
+// A node that has not served cannot upload, so it repeats what its last orderly stop has found. A file remembers that.
+bool Node::Impl::FinishStopDuty(bool is_orderly) {
+  if (!broker) return true;
+  const auto note = std::filesystem::path(setup.settings.broker.data_dir) / "unarchived";
+  std::error_code ignored;
+  if (!is_orderly) {
+    if (!sink || !std::filesystem::exists(note, ignored)) return true;
+    CHRONIK_LOG(kError) << "the archive was not complete at the last stop, and this node has not served since. Keep "
+                           "its data, start a majority of the nodes, and run `chronikctl archive flush --wait`";
+    return false;
+  }
+  const Status finished = AwaitStopDuty(broker::StopDuty::Step::kAfterClients);
+  finished.ok() ? void(std::filesystem::remove(note, ignored)) : void(WriteDurably(note, finished.error().message));
+  return finished.ok();
+}
+
 // Logs without a metadata group, in a directory that has never joined a cluster, are those of an interrupted restore.
 Status Node::Impl::PrepareRestore() {
   if (!store->durable()) return Error{ErrorCode::kConfig, "--restore needs a log store that keeps its data"};

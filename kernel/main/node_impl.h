@@ -181,6 +181,7 @@ struct Node::Impl {
   Result<bool> StartBroker();
   void Retire();
   Status AwaitStopDuty(broker::StopDuty::Step step);
+  bool FinishStopDuty(bool is_orderly);
   bool HandOver();
   void Summary() const;
   void NotifyReady();

@@ -50,7 +50,7 @@ bool IsFrozen(const PartitionContext& partition) {
   return partition.frozen_until != Instant::min() && partition.executor.Now() < partition.frozen_until;
 }
 
-Error BeingDeleted() { return {ErrorCode::kNotLeader, "the topic is being deleted"}; }
+Error BeingDeleted() { return {ErrorCode::kNotLeader, "the topic is being deleted, or its last nodes stop"}; }
 
 }  // namespace
 

@@ -15,7 +15,7 @@ from confluent_kafka import TopicPartition
 from archive_sinks import DirectorySink
 from chronik_process import Chronikd, deadline_for, wait_until
 from cluster.archive_test import create, new_consumer, new_producer, settings
-from cluster_nodes import ClusterTest, SteadyCluster, admin, ctl, read_all
+from cluster_nodes import ClusterTest, SteadyCluster, Writer, admin, ctl, read_all
 from link_pair import EARLIEST, ask, bound, committed
 
 TOPIC, BROKER, GROUP = 2, 4, 32
@@ -146,6 +146,20 @@ class Backup(ClusterTest):
         self.assertEqual(code, 11)
         self.assertIn("has uploaded up to 3", report["problems"][0]["message"])
 
+    def test_a_restore_brings_back_what_streams_has_purged(self):
+        node = self.start()
+        for topic in "app-words-repartition", "plain":
+            create(node.address, topic)
+            for end in 3, 6:
+                write(node.address, topic)
+                partitions = [{"partition_index": 0, "offset": end - 1}]
+                ask(node, "DeleteRecords", 1, topics=[{"name": topic, "partitions": partitions}], timeout_ms=60000)
+                self.run_ctl(node, "archive", "flush", "--wait")
+            self.assertEqual(bound(node, topic, EARLIEST), 5)
+        node.kill()
+        restored = self.start("--restore")
+        self.assertEqual([len(read_all(restored.address, topic)) for topic in ("app-words-repartition", "plain")], [6, 1])
+
     def test_compaction_spares_a_transaction_that_a_restore_may_have_to_abort(self):
         node = self.enterContext(Chronikd(config=self.config, env={"CHRONIK_BROKER_LOG_CLEANER_BACKOFF": "100ms"}))
         for topic in "ledger", "witness":
@@ -218,6 +232,33 @@ class Backup(ClusterTest):
         restored = self.start("--restore")
         self.run_ctl(restored, "topic", "restore", "lone", "--wait")
         self.assertEqual([len(read_all(restored.address, topic)) for topic in ("t", "lone")], [3, 3])
+
+    def test_stops_beside_a_producer_archive_all_that_it_was_acknowledged(self):
+        with SteadyCluster(more=self.config) as cluster:
+            create(cluster.addresses, "t")
+            writer = Writer(cluster.addresses, "t")
+            wait_until(lambda: len(writer.acked) >= 20, 60, "records are acknowledged")
+            self.assertEqual([cluster.nodes[number].terminate() for number in (1, 2)], [0, 0])
+            cluster.nodes[3].kill()
+            writer.stopping = True
+            wait_until(lambda: writer.producer.purge() or not writer.thread.is_alive(), 60, "the producer gives up")
+        self.assertEqual(read_all(self.start("--restore").address, "t")[:len(writer.acked)], writer.acked)
+
+    def test_a_node_that_has_not_served_repeats_that_the_archive_is_incomplete(self):
+        with SteadyCluster(more=self.config) as cluster:
+            one, two, three = cluster.nodes.values()
+            create(cluster.addresses, "t")
+            write(cluster.addresses, "t")
+            wait_until(lambda: "high_watermark': 3" in str(admin(three, "GET", "/v1/archive")), 60, "node 3 has the records")
+            one.freeze()
+            two.freeze()  # a new leader would upload at once
+            one.kill()
+            two.kill()
+            self.assertEqual(three.terminate(), EXIT_TRY_AGAIN)
+            earlier = len(three.log)
+            three.launch()
+            three.await_event(lambda: "waiting for the cluster" in three.log[earlier:], 60, "it has started")
+            self.assertEqual(three.terminate(), EXIT_TRY_AGAIN)
 
 
 if __name__ == "__main__":
