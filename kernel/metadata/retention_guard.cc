@@ -99,7 +99,10 @@ std::optional<int64_t> ProtectedLimit(const ConfigMap& configs, std::string_view
 
 Status CheckKeepsRecords(const Topic& topic, const SetTopicConfigs& change, const TopicSettings& defaults) {
   if (!HasProtection(topic.configs)) return {};
-  const std::string cause = WhatDeletesSooner(topic.configs, ChangedConfigs(topic.configs, change), defaults);
+  // To lift the protection is allowed, although the limits that it has stored end with it.
+  ConfigMap after = ChangedConfigs(topic.configs, change);
+  after[kDeletionProtection] = topic.configs.at(kDeletionProtection);
+  const std::string cause = WhatDeletesSooner(topic.configs, after, defaults);
   if (cause.empty()) return {};
   return Error{ErrorCode::kPolicyViolation, "topic '" + topic.name + "' has deletion.protection=true, and " + cause +
                                                 " would delete its records sooner; lift the protection first"};

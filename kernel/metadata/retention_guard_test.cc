@@ -73,6 +73,16 @@ TEST(RetentionGuard, FollowsOnlyTheDefaultsThatKeepMore) {
   EXPECT_EQ(topic.configs, ConfigMap());
 }
 
+TEST(RetentionGuard, CanBeLiftedAfterADefaultWithoutALimit) {
+  TopicSettings unlimited;
+  unlimited.retention_ms = -1;
+  const Topic topic = Changed(Protected({}), {}, unlimited);
+  TopicSettings weekly;
+  weekly.retention_ms = kWeekMs;
+  EXPECT_TRUE(CheckKeepsRecords(topic, Removing("deletion.protection"), weekly).ok());
+  EXPECT_TRUE(CheckKeepsRecords(topic, Setting({{"deletion.protection", "false"}}), weekly).ok());
+}
+
 TEST(RetentionGuard, APauseLastsFromAnHourToADay) {
   using std::chrono::hours;
   const WallTime now{hours(1000)};
