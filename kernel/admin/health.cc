@@ -351,7 +351,8 @@ std::vector<Reason> WhyNotStop(const ClusterReport& cluster, const std::vector<P
   others.erase(cluster.self);
   if (auto reason = MetadataStopReason(cluster, others)) out.push_back(*std::move(reason));
   for (const PartitionReport& partition : partitions) {
-    if (Votes(partition, cluster.self)) AddStopReasons(cluster, partition, others, &out);
+    const bool counts = CountForMinInSync(partition, partition.replicas, {cluster.self}) > 0;
+    if (Votes(partition, cluster.self) || counts) AddStopReasons(cluster, partition, others, &out);
   }
   for (const MemberReport& member : cluster.members) {
     for (const model::Finding& finding : member.findings) {

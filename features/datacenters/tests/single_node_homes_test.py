@@ -11,7 +11,7 @@ import confluent_kafka
 from confluent_kafka.admin import AdminClient, NewTopic
 
 from chronik_process import deadline_for, wait_until
-from cluster_nodes import ClusterTest, SteadyCluster, admin, await_healthy, read_all
+from cluster_nodes import ClusterTest, SteadyCluster, admin, await_healthy, ctl, read_all
 
 EXIT_CONFIG = 78
 
@@ -58,7 +58,9 @@ class SingleNodeHomes(ClusterTest):
             await_healthy(cluster.nodes.values())
             self.await_warning(one, "in 1 partitions, such as plain-0: for 1 instead of 2")
 
+            wait_until(lambda: ctl(two, "cluster", "safe-to-stop").returncode == 0, 60, "one learner can be spared")
             three.kill()
+            wait_until(lambda: "min.insync.replicas is 2" in ctl(two, "cluster", "safe-to-stop").stdout, 60, "node 2 is needed")
             self.assertIsNone(produce(one, "strict", b"twice"))
             two.kill()
             wait_until(lambda: cluster.partitions("strict", 1)[0].isrs == [1], 60, "node 1 is alone")
