@@ -86,11 +86,10 @@ class GroupPositions(ClusterTest):
         three.launch()
         self.assertEqual(three.process.wait(deadline_for(30)), NEEDS_OPERATOR)
         self.run_ctl(three, "cluster", "rejoin", "--accept-loss")
-        for other in (1, 2):
-            self.nodes[other].kill()
-        self.cluster.start()
+        three.start(60)
         self.write("new", 30)
         wait_until(lambda: committed(self.addresses, "g", "t") == 10, 60, "the offset is lowered")
+        await_healthy(self.nodes.values())
 
     def test_a_running_consumer_gets_all_new_records(self):
         consumer = Consumer({"bootstrap.servers": self.addresses, "group.id": "g", "auto.offset.reset": "earliest",

@@ -115,7 +115,8 @@ bool BrokerAnswers(const Globals& globals) {
   }
 }
 
-// The gap in the terms tells the next leaders of the loss, and they tell the groups.
+// The gap in the terms tells the next leaders of the loss, and they tell the groups. It also deposes a leader that
+// still runs, and would never send again what this node has acknowledged.
 void MarkLogsAsShortened(const Globals& globals, NodeId node) {
   OfflineStore store(globals);
   const auto image = store.ReadMetadata();
@@ -125,6 +126,7 @@ void MarkLogsAsShortened(const Globals& globals, NodeId node) {
       if (partition.Votes(node)) store.SkipTerms(partition.group, raft::kTermsSkippedAtLoss);
     }
   });
+  store.SkipTerms(kMetaGroup, raft::kTermsSkippedAtLoss);
 }
 
 }  // namespace

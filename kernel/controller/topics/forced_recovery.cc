@@ -270,7 +270,7 @@ void ForcedRecovery::EndWait(GroupId group, const std::vector<NodeId>& members, 
   for (const NodeId node : members) (IsPresent(node) ? present : absent).push_back(node);
   if (!accept_loss) {
     return done(Error{ErrorCode::kInvalidArgument,
-                      "after a crash it waits for nodes " + membership::ListOf(absent) +
+                      "it waits for nodes " + membership::ListOf(absent) +
                           ", which may have the only copy of its newest records. The other replicas would go on with "
                           "the longest log that they have. To do it, say accept_loss (--accept-loss)"});
   }
