@@ -193,10 +193,12 @@ Result<archive::Manifest> Catalog::ReadManifestToRestore(const std::string& clus
 bool Catalog::Prepend(const std::string& cluster_id, GroupId group, const archive::Backup& backup,
                       archive::Manifest& manifest) {
   std::vector<archive::Chunk>& chunks = manifest.chunks;
-  const auto begin = [&] { return chunks.empty() ? manifest.end.index + 1 : chunks.front().first; };
   for (const archive::Chunk& chunk : std::views::reverse(backup.chunks)) {
-    if (chunk.first < begin()) {
-      if (chunk.last + 1 != begin() || !CheckListed(cluster_id, group, chunk).ok()) return false;
+    const LogIndex next_index = chunks.empty() ? manifest.end.index + 1 : chunks.front().first;
+    const Offset next_offset = chunks.empty() ? manifest.end.offset : chunks.front().base_offset;
+    if (chunk.first < next_index) {
+      if (chunk.last >= next_index || chunk.next_offset != next_offset || !CheckListed(cluster_id, group, chunk).ok())
+        return false;
       chunks.insert(chunks.begin(), chunk);
     }
     if (!chunks.empty()) manifest.start = std::min(manifest.start, std::max(backup.start, chunks.front().base_offset));

@@ -75,7 +75,7 @@ class Catalog {
                                                   const archive::Manifest& manifest);
 
   // ReadManifest for a restore. Where archive/purged_topic.h applies, it begins with the records that were deleted
-  // within `upload_lag` before the last deletion.
+  // within `upload_lag` before the last deletion. Its chunks may then skip entries without records.
   Result<archive::Manifest> ReadManifestToRestore(const std::string& cluster_id, GroupId group, std::string_view topic,
                                                   std::chrono::milliseconds upload_lag);
 

@@ -117,7 +117,17 @@ class PartitionRestore {
   Status RestoreChunk(const archive::Chunk& chunk) {
     restored_.max_timestamp = std::max(restored_.max_timestamp, chunk.max_timestamp);
     copies_ = !StaysInSink(chunk);
+    if (copies_) CHRONIK_RETURN_IF_ERROR(FillUpTo(chunk.first));
     return ReadChunk(chunk, [this](std::vector<log::Entry> block) { return RestoreBlock(std::move(block)); });
+  }
+
+  // An archive that was emptied begins again behind the internal entries that the log had dropped meanwhile.
+  Status FillUpTo(LogIndex next) {
+    const archive::Position end = log_.end();
+    std::vector<log::Entry> noops;
+    for (LogIndex index = end.index + 1; index < next; ++index)
+      noops.push_back({{index, end.term, end.offset}, -1, {}});
+    return noops.empty() ? Status() : log_.Append(std::move(noops));
   }
 
   // Most internal entries speak of the old cluster's members and objects, so they become no-ops.

@@ -6,6 +6,7 @@
 
 #include "features/archive/restore/partition_restore.h"
 #include "features/archive/restore/transaction_scan.h"
+#include "kernel/archive/purged_topic.h"
 #include "kernel/metadata/datacenters.h"
 #include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/image_editor.h"
@@ -76,7 +77,7 @@ Status RestoreTopic(Catalog& catalog, const metadata::MetadataImage& archived, c
     const PartitionSource source{catalog,
                                  archived.cluster_id(),
                                  topic.partitions[i].group,
-                                 settings.tiered && !settings.compact,
+                                 settings.tiered && !settings.compact && !archive::IsPurgedByItsReader(topic.name),
                                  topic.name == kOffsetsTopic ? &offsets : nullptr,
                                  settings.link,
                                  has_segments ? &settings : nullptr,

@@ -150,15 +150,15 @@ class Backup(ClusterTest):
         node = self.start()
         for topic in "app-words-repartition", "plain":
             create(node.address, topic)
-            for end in 3, 6:
+            for start in 2, 6, 9, 11:
                 write(node.address, topic)
-                partitions = [{"partition_index": 0, "offset": end - 1}]
+                partitions = [{"partition_index": 0, "offset": start}]
                 ask(node, "DeleteRecords", 1, topics=[{"name": topic, "partitions": partitions}], timeout_ms=60000)
                 self.run_ctl(node, "archive", "flush", "--wait")
-            self.assertEqual(bound(node, topic, EARLIEST), 5)
+            self.assertEqual(bound(node, topic, EARLIEST), 11)
         node.kill()
         restored = self.start("--restore")
-        self.assertEqual([len(read_all(restored.address, topic)) for topic in ("app-words-repartition", "plain")], [6, 1])
+        self.assertEqual([len(read_all(restored.address, topic)) for topic in ("app-words-repartition", "plain")], [12, 1])
 
     def test_compaction_spares_a_transaction_that_a_restore_may_have_to_abort(self):
         node = self.enterContext(Chronikd(config=self.config, env={"CHRONIK_BROKER_LOG_CLEANER_BACKOFF": "100ms"}))
