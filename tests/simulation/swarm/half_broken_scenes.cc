@@ -2,6 +2,7 @@
 // Scenes with a node that is between working and dead.
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -94,7 +95,14 @@ void ClockAhead(World& world, Traffic& /*traffic*/) {
   if (topic.Count("young") != 1) throw Violated{"a record is deleted by a clock that is ahead"};
 }
 
+// Only synced writes wait for a slow disk, and so only they can expose it.
 void SlowDisk(World& world, Traffic& traffic) {
+  const auto set_durability = [&](const char* durability) {
+    if (!world.Has(Feature::kReplicated)) return;
+    for (const auto& [group, partition] : std::map(world.ledger.partitions))
+      world.client.Await("durability is refused", [&] { return SetDurability(world, partition.topic, durability); });
+  };
+  set_durability("synced");
   const size_t slot = world.client.LeaderOf(world.AnyPartition().group);
   Duration& sync = world.cluster.disk(slot).settings().sync;
   const Duration usual = std::exchange(sync, world.random().Between(200ms, 400ms));
@@ -103,6 +111,7 @@ void SlowDisk(World& world, Traffic& traffic) {
     throw Violated{"broker " + std::to_string(slot + 1) + " keeps its leaderships on a slow disk"};
   sync = usual;
   traffic.Finish();
+  set_durability("replicated");
 }
 
 // Nothing crashes, so whatever the client takes for delivered has to be there.
