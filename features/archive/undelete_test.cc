@@ -65,7 +65,7 @@ class UndeleteTest : public ArchiveFixture {
   }
   void ExpectFrozen(uint64_t leader) {
     const model::ProduceOutcome late = Produce(leader, ref_, "late");
-    EXPECT_EQ(late.error ? late.error->message : "acknowledged", "the topic is being deleted");
+    EXPECT_EQ(late.error ? late.error->message : "acknowledged", "the topic is being deleted, or its last nodes stop");
   }
   // Retries one record, as a producer does.
   void WriteOnceThawed(uint64_t leader) {
