@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <thread>
 #include <vector>
 
@@ -56,6 +57,30 @@ void AddComparison(const Json::Value& row, Json::Value& out) {
   out["pending"].append(named);
 }
 
+// A leader commits a chunk before the sink has its manifest. So what the sink had before the leaders were asked, and
+// they do not know, is from another history.
+void AddForeignUploads(const Globals& globals, const std::string& cluster_id, const std::vector<Json::Value>& rows,
+                       Json::Value& out) {
+  std::map<uint64_t, int64_t> ahead;  // the sink's end, by group
+  for (const Json::Value& row : rows) {
+    if (row["sink_offset"].asInt64() > row["archived_offset"].asInt64())
+      ahead[row["group"].asUInt64()] = row["sink_offset"].asInt64();
+  }
+  Json::Value ends;
+  if (ahead.empty() || !AskForEnds(globals, cluster_id, ends).empty()) return;
+  for (const Json::Value& row : ends["partitions"]) {
+    const auto sink = ahead.find(row["group"].asUInt64());
+    const int64_t uploaded = row["archived_offset"].asInt64();
+    if (sink == ahead.end() || uploaded < 0 || sink->second <= uploaded) continue;
+    Json::Value& problem = out["problems"].append(Json::Value());
+    problem["topic"] = row["topic"];
+    problem["partition"] = row["partition"];
+    problem["message"] = "the sink ends at offset " + std::to_string(sink->second) +
+                         ", but the cluster has uploaded only up to " + std::to_string(uploaded) +
+                         ". The rest is from another copy of the cluster; see `chronikctl archive take-over`";
+  }
+}
+
 }  // namespace
 
 void CompareWithCluster(const Globals& globals, sink::Sink& sink, const std::string& cluster_id,
@@ -71,6 +96,7 @@ void CompareWithCluster(const Globals& globals, sink::Sink& sink, const std::str
   for (int attempt = 1; !ReadSinkEnds(sink, cluster_id, rows) && attempt < kComparisons; ++attempt)
     std::this_thread::sleep_for(kComparisonPause);
   for (const Json::Value& row : rows) AddComparison(row, out);
+  AddForeignUploads(globals, cluster_id, rows, out);
 }
 
 std::string DescribeReach(const Json::Value& out) {

@@ -146,6 +146,23 @@ class Backup(ClusterTest):
         self.assertEqual(code, 11)
         self.assertIn("has uploaded up to 3", report["problems"][0]["message"])
 
+    def test_verify_notices_that_the_sink_is_ahead_of_a_backup(self):
+        node = self.start()
+        create(node.address, "t")
+        write(node.address, "t")
+        self.assertEqual(node.terminate(), 0)
+        shutil.copytree(node.data_dir, node.root / "backup", ignore=shutil.ignore_patterns("*.sock"))
+        node.start()
+        write(node.address, "t")
+        self.assertEqual(node.terminate(), 0)
+        shutil.rmtree(node.data_dir)
+        (node.root / "backup").rename(node.data_dir)
+        node.start()
+        self.assertEqual(len(read_all(node.address, "t")), 3)
+        code, report = self.verify(node)
+        self.assertEqual(code, 11)
+        self.assertIn("another copy of the cluster", report["problems"][0]["message"])
+
     def test_a_restore_brings_back_what_streams_has_purged(self):
         node = self.start()
         for topic in "app-words-repartition", "plain":
