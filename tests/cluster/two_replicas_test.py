@@ -68,6 +68,8 @@ class Raised(TwoReplicasTest):
             self.run_ctl(self.node, "topic", "add-replicas", "single", "--replication-factor", 2, "--wait")
             self.await_three_replicas("single")
 
+        self.assertIn("with 3 replicas", self.run_ctl(self.node, "topic", "create", "typed", "--replication-factor", 2))
+
         named = new_topic("named", partitions=-1, replicas=-1) | {"assignments": [{"partition_index": 0, "broker_ids": [1, 2]}]}
         self.assertEqual(self.create(named), 2)
 

@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "kernel/protocol/generated/create_partitions.h"
+#include "kernel/protocol/generated/create_topics.h"
 #include "kernel/protocol/generated/delete_topics.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/kafka.h"
@@ -19,7 +20,6 @@ namespace {
 
 using AdminOptions =
     std::unique_ptr<rd_kafka_AdminOptions_t, Destroyer<rd_kafka_AdminOptions_t, rd_kafka_AdminOptions_destroy>>;
-using NewTopic = std::unique_ptr<rd_kafka_NewTopic_t, Destroyer<rd_kafka_NewTopic_t, rd_kafka_NewTopic_destroy>>;
 using ConfigResource =
     std::unique_ptr<rd_kafka_ConfigResource_t, Destroyer<rd_kafka_ConfigResource_t, rd_kafka_ConfigResource_destroy>>;
 
@@ -27,8 +27,6 @@ AdminOptions Patience(const Globals& globals, const Client& client, rd_kafka_adm
   AdminOptions options(rd_kafka_AdminOptions_new(client.get(), op));
   char ignored[256];
   rd_kafka_AdminOptions_set_request_timeout(options.get(), globals.timeout_s * 1000, ignored, sizeof ignored);
-  if (op != RD_KAFKA_ADMIN_OP_DESCRIBECONFIGS)
-    rd_kafka_AdminOptions_set_operation_timeout(options.get(), globals.timeout_s * 900, ignored, sizeof ignored);
   return options;
 }
 
@@ -39,12 +37,6 @@ Event Await(const Globals& globals, const Queue& queue) {
   if (const auto error = rd_kafka_event_error(event.get()); error != RD_KAFKA_RESP_ERR_NO_ERROR)
     ThrowKafka(error, rd_kafka_event_error_string(event.get()));
   return event;
-}
-
-void CheckOne(const rd_kafka_topic_result_t** results, size_t count) {
-  if (count != 1) throw Failure(kFailed, "an answer about " + std::to_string(count) + " topics");
-  if (const auto error = rd_kafka_topic_result_error(results[0]); error != RD_KAFKA_RESP_ERR_NO_ERROR)
-    ThrowKafka(error, rd_kafka_topic_result_error_string(results[0]));
 }
 
 Json::Value Ids(const int32_t* ids, int count) {
@@ -132,30 +124,26 @@ int Unchanged(const Globals& globals, const std::string& name, const char* what,
 }  // namespace
 
 int TopicCreate(const Globals& globals, const NewTopicOptions& options) {
-  const Client client = MakeClient(globals, RD_KAFKA_PRODUCER);
-  ReadMetadata(globals, client);
-  char error[512] = "";
-  const NewTopic topic(
-      rd_kafka_NewTopic_new(options.name.c_str(), options.partitions, options.replication_factor, error, sizeof error));
-  if (!topic) throw Failure(kUsage, error);
+  if (options.replication_factor > INT16_MAX) throw Failure(kUsage, "--replication-factor is out of range");
+  protocol::CreateTopicsRequest::CreatableTopic topic;
+  topic.name = options.name;
+  topic.num_partitions = options.partitions;
+  topic.replication_factor = static_cast<int16_t>(options.replication_factor);
   for (const std::string& config : options.configs) {
     const size_t equals = config.find('=');
     if (equals == std::string::npos) throw Failure(kUsage, "--topic-config " + config + " is not KEY=VALUE");
     const std::string name = config.substr(0, equals);
-    rd_kafka_NewTopic_set_config(topic.get(), name.c_str(), PlainConfigValue(name, config.substr(equals + 1)).c_str());
+    std::erase_if(topic.configs, [&name](const auto& earlier) { return earlier.name == name; });
+    topic.configs.push_back({name, PlainConfigValue(name, config.substr(equals + 1))});
   }
-  const Queue queue(rd_kafka_queue_new(client.get()));
-  rd_kafka_NewTopic_t* asked[] = {topic.get()};
-  const AdminOptions patience = Patience(globals, client, RD_KAFKA_ADMIN_OP_CREATETOPICS);
-  rd_kafka_CreateTopics(client.get(), asked, 1, patience.get(), queue.get());
-  const Event event = Await(globals, queue);
-  size_t count = 0;
-  const auto** results = rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(event.get()), &count);
-  if (options.if_not_exists && count == 1 &&
-      rd_kafka_topic_result_error(results[0]) == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS)
+  const protocol::CreateTopicsRequest request{{topic}, globals.timeout_s * 900};
+  const auto result = Ask<protocol::CreateTopicsResponse>(globals, request).topics.at(0);
+  const auto error = static_cast<rd_kafka_resp_err_t>(result.error_code);
+  if (options.if_not_exists && error == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS)
     return Unchanged(globals, options.name, "created", " exists, and is left as it is");
-  CheckOne(results, count);
-  Done(globals, options.name, "created");
+  if (error != RD_KAFKA_RESP_ERR_NO_ERROR) ThrowKafka(error, result.error_message.value_or(rd_kafka_err2str(error)));
+  const bool raised = !globals.json() && options.replication_factor == 2 && result.replication_factor == 3;
+  Done(globals, options.name, raised ? "created with 3 replicas, because 2 would tolerate no failure" : "created");
   return kOk;
 }
 
