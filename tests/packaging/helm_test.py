@@ -90,7 +90,8 @@ class Chart(unittest.TestCase):
         for values in recorded:
             new = set(yaml.safe_load((CHART / "values.yaml").read_text())) - set(yaml.safe_load(values.read_text()))
             objects = render("--values", values, *(f"--set={key}=null" for key in new))
-            self.assertEqual(objects["StatefulSet"], render("--set=http.tls=false")["StatefulSet"], values)
+            former_defaults = render("--set=http.tls=false,antiAffinity=preferred")
+            self.assertEqual(objects["StatefulSet"], former_defaults["StatefulSet"], values)
 
     def test_a_copy_of_the_folder_is_complete(self):
         self.assertEqual([path for path in CHART.rglob("*") if path.is_symlink()], [])
