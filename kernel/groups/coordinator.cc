@@ -113,8 +113,17 @@ void Coordinator::Step(uint64_t token, const Request& request, Now now, Output* 
       Group* const group = self.FindConsumers(r.group);
       group != nullptr ? self.classic_members_->Leave(token, r, *group) : self.classic_->Leave(token, r);
     }
-    void operator()(const OffsetCommit& r) const { self.offsets_->Commit(token, r); }
-    void operator()(const TxnOffsetCommit& r) const { self.offsets_->CommitInTransaction(token, r); }
+    void operator()(const OffsetCommit& r) const {
+      const std::optional<OffsetCommit> lowered = self.lost_records_->Lowered(r);
+      self.offsets_->Commit(token, lowered ? *lowered : r);
+    }
+    void operator()(const TxnOffsetCommit& r) const {
+      std::optional<OffsetCommit> lowered = self.lost_records_->Lowered(r.commit);
+      if (!lowered) return self.offsets_->CommitInTransaction(token, r);
+      TxnOffsetCommit changed = r;
+      changed.commit = *std::move(lowered);
+      self.offsets_->CommitInTransaction(token, changed);
+    }
     void operator()(const EndTransaction& r) const { self.offsets_->End(token, r); }
     void operator()(const OffsetFetch& r) const { self.offsets_->Fetch(token, r); }
     void operator()(const OffsetDelete& r) const { self.offsets_->Delete(token, r); }

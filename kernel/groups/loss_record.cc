@@ -23,6 +23,7 @@ EncodedRecord EncodeOne(const AppliedLossesRecord& record) {
   value.PutArray(record.losses, [&value](const AppliedLossesRecord::Loss& loss) {
     value.Put(loss.partition);
     value.Put(loss.epoch);
+    value.Put(loss.end.value);
   });
   return {key.Take(), value.Take()};
 }
@@ -41,8 +42,9 @@ EncodedRecord EncodeOne(const PendingLimitRecord& record) {
 AppliedLossesRecord TakeAppliedLosses(RecordReader& key, RecordReader* value) {
   using Loss = AppliedLossesRecord::Loss;
   AppliedLossesRecord record{{key.TakeTopicId(), key.Take<int32_t>()}, {}};
-  if (value != nullptr)
-    record.losses = value->TakeArray<Loss>([value] { return Loss{value->Take<int32_t>(), value->Take<int32_t>()}; });
+  if (value == nullptr) return record;
+  record.losses = value->TakeArray<Loss>(
+      [value] { return Loss{value->Take<int32_t>(), value->Take<int32_t>(), Offset(value->Take<int64_t>())}; });
   return record;
 }
 

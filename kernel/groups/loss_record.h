@@ -2,7 +2,7 @@
 // chronik's own records in `__consumer_offsets`, about partitions whose logs have become shorter (lost_records.h).
 // Kafka's tools and earlier releases skip their kinds.
 //
-//   key 10000  topic_id block:i32                          value 0: [partition:i32 epoch:i32]
+//   key 10000  topic_id block:i32                          value 0: [partition:i32 epoch:i32 end:i64]
 //   key 10001  group topic partition:i32 epoch:i32         value 0: end:i64
 #pragma once
 
@@ -26,7 +26,7 @@ struct AppliedLossesRecord {
   struct Loss {
     int32_t partition = 0;
     int32_t epoch = 0;
-    friend bool operator==(const Loss&, const Loss&) = default;
+    Offset end = {};
   };
   Key key;
   std::vector<Loss> losses;  // oldest first; empty: a tombstone

@@ -2,6 +2,7 @@
 #include "kernel/groups/lost_records.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 namespace chronik::groups {
@@ -64,8 +65,9 @@ LostRecords::NewLosses LostRecords::NotApplied(const LogsShortened& request) con
     const auto block = applied_.find(BlockOf(partition));
     LogsShortened::Partition rest = partition;
     std::erase_if(rest.losses, [&](const LogLoss& loss) {
-      return block != applied_.end() &&
-             std::ranges::count(block->second, AppliedLoss{partition.partition, loss.epoch}) != 0;
+      return block != applied_.end() && std::ranges::any_of(block->second, [&](const AppliedLoss& applied) {
+               return applied.partition == partition.partition && applied.epoch == loss.epoch;
+             });
     });
     if (!rest.losses.empty()) losses[partition.topic][partition.partition] = std::move(rest);
   }
@@ -82,6 +84,38 @@ void LostRecords::Apply(const LogsShortened& request) {
   for (const auto& [name, group] : core_.groups()) names.push_back(name);
   for (const std::string& name : names) ApplyTo(*core_.Find(name), losses);
   NoteApplied(losses);
+}
+
+// A consumer that assigns its partitions itself cannot be made to join again.
+std::optional<OffsetCommit> LostRecords::Lowered(const OffsetCommit& request) const {
+  std::optional<OffsetCommit> lowered;
+  if (applied_.empty() || request.generation >= 0) return lowered;
+  for (size_t t = 0; t < request.topics.size(); ++t) {
+    const OffsetCommit::Topic& named = request.topics[t];
+    const std::optional<Topics::Topic> topic = topics_.Find(named.name);
+    for (size_t p = 0; topic && p < named.partitions.size(); ++p) {
+      const std::optional<Offset> end = EndBefore(topic->id, named.partitions[p]);
+      if (!end) continue;
+      OffsetCommit::Partition& position = (lowered ? *lowered : lowered.emplace(request)).topics[t].partitions[p];
+      position.offset = end->value;
+      position.leader_epoch = -1;
+    }
+  }
+  return lowered;
+}
+
+// The lowest end of the losses that came after the position was read, if it lies beyond that. No leader has epoch 0,
+// which some clients send in place of none.
+std::optional<Offset> LostRecords::EndBefore(const TopicId& topic, const OffsetCommit::Partition& position) const {
+  const auto block = applied_.find({topic, position.partition / AppliedLossesRecord::kBlockPartitions});
+  if (block == applied_.end() || position.leader_epoch <= 0) return std::nullopt;
+  Offset end(position.offset);
+  for (const AppliedLoss& loss : std::views::reverse(block->second)) {
+    if (loss.partition != position.partition) continue;
+    if (loss.epoch <= position.leader_epoch) break;
+    end = std::min(end, loss.end);
+  }
+  return end.value < position.offset ? std::optional(end) : std::nullopt;
 }
 
 // Members of a share group hold no position.
@@ -136,7 +170,7 @@ void LostRecords::NoteApplied(const NewLosses& losses) {
       for (const LogLoss& loss : partition.losses) {
         if (std::ranges::count(block, index, &AppliedLoss::partition) == kAppliedLossesMax)
           block.erase(std::ranges::find(block, index, &AppliedLoss::partition));
-        block.push_back({index, loss.epoch});
+        block.push_back({index, loss.epoch, loss.end});
       }
     }
   }

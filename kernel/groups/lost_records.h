@@ -4,7 +4,7 @@
 //
 // Each loss is applied once. Members that read the topic must join again, so that none commits its old position, and
 // offsets beyond the loss are lowered. A record then says that the loss is applied: every later commit is of the new
-// records, and stays as it is.
+// records, unless it comes from outside the group and has a leader epoch from before the loss.
 #pragma once
 
 #include <cstddef>
@@ -33,6 +33,8 @@ class LostRecords {
 
   bool HasApplied(const LogsShortened& request) const;
   void Apply(const LogsShortened& request);
+  // Empty unless the commit has a position in lost records. It then has the end of those that were left instead.
+  std::optional<OffsetCommit> Lowered(const OffsetCommit& request) const;
   // Writes all applied losses again, for a snapshot.
   void Renew();
 
@@ -46,6 +48,7 @@ class LostRecords {
   using NewLosses = std::map<std::string, std::map<int32_t, LogsShortened::Partition>>;
 
   NewLosses NotApplied(const LogsShortened& request) const;
+  std::optional<Offset> EndBefore(const TopicId& topic, const OffsetCommit::Partition& position) const;
   void ApplyTo(Group& group, const NewLosses& losses);
   void LowerCommitted(Group& group, const NewLosses& losses);
   void LowerPending(Group& group, const NewLosses& losses);

@@ -95,7 +95,9 @@ TEST_F(LostRecordsTest, APendingOffsetIsLoweredAndStillWaitsForItsTransaction) {
     c_.Fail();
     EXPECT_EQ(Fetch(partition).offset, commits ? 100 : 50);
   }
-  c_.Send(TxnOffsetCommit{CommitOf("t", 0, 300), ProducerId(1), 4, "id"});
+  OffsetCommit of_new_records = CommitOf("t", 0, 300);
+  of_new_records.topics[0].partitions[0].leader_epoch = kLoss.epoch;
+  c_.Send(TxnOffsetCommit{of_new_records, ProducerId(1), 4, "id"});
   c_.Send(EndTransaction{ProducerId(1), 4, 7, true});
   c_.Fail();
   EXPECT_EQ(Fetch().offset, 300);
@@ -110,6 +112,31 @@ TEST_F(LostRecordsTest, AClassicMemberCannotCommitItsOldPosition) {
   c_.Fail();
   c_.Tell(Losses({kLoss}));
   EXPECT_EQ(CommitAs(after.id, after.generation, 200), GroupError::kNone);
+}
+
+TEST_F(LostRecordsTest, ALateCommitFromOutsideTheGroupIsLoweredByItsLeaderEpoch) {
+  c_.Tell(Losses({kLoss, kLaterLoss}));
+  c_.Fail();
+  const auto stored = [this](int64_t offset, int32_t leader_epoch, int32_t partition = 0) {
+    EXPECT_EQ(Commit(offset, partition, leader_epoch), GroupError::kNone);
+    return Fetch(partition).offset;
+  };
+  EXPECT_EQ(stored(200, 3), 100);
+  EXPECT_EQ(stored(99, 3), 99);
+  EXPECT_EQ(stored(200, kLoss.epoch), 150);
+  EXPECT_EQ(stored(200, kLaterLoss.epoch), 200);
+  EXPECT_EQ(stored(201, -1), 201);
+  EXPECT_EQ(stored(202, 0), 202);
+  EXPECT_EQ(stored(200, 3, 1), 200) << "another partition";
+
+  OffsetCommit commit = CommitOf("t", 0, 300);
+  commit.topics[0].partitions[0].leader_epoch = 3;
+  c_.Send(TxnOffsetCommit{commit, ProducerId(1), 4, "id"});
+  c_.Send(EndTransaction{ProducerId(1), 4, 7, true});
+  EXPECT_EQ(Fetch().offset, 100);
+
+  c_.Tell(Losses({{5, Offset(0)}}));
+  EXPECT_EQ(stored(200, 6), 200) << "the partition has begun again with lower epochs";
 }
 
 TEST_F(LostRecordsTest, OnlyConsumersOfTheTopicJoinAgain) {
@@ -143,7 +170,7 @@ TEST_F(LostRecordsTest, TheLossesOfADeletedTopicAreForgotten) {
 }
 
 TEST(LossRecord, IsSkippedByOtherReadersAndRefusedIfCutShort) {
-  for (const LossRecord& record : {LossRecord(AppliedLossesRecord{{TopicId(), 1}, {{64, 3000}}}),
+  for (const LossRecord& record : {LossRecord(AppliedLossesRecord{{TopicId(), 1}, {{64, 3000, Offset(100)}}}),
                                    LossRecord(PendingLimitRecord{{"g", "t", 1}, 3000, Offset(100)})}) {
     const EncodedRecord encoded = EncodeLossRecord(record);
     const ByteView key = AsBytes(encoded.key);

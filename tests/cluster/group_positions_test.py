@@ -14,6 +14,7 @@ from chronik_process import deadline_for, wait_until
 from cluster.archive_test import commit, committed, new_producer
 from cluster.old_copy_test import NEEDS_OPERATOR, identity, witnessed_count
 from cluster_nodes import Cluster, ClusterTest, admin, await_healthy, ctl
+from link_pair import ask
 
 GROUPS = '[groups]\noffsets_topic_partitions = 1\ninitial_rebalance_delay = "0s"\n'
 
@@ -107,6 +108,26 @@ class GroupPositions(ClusterTest):
         self.recover()
         new = self.write("new", 30)
         wait_until(lambda: has_read(new) and len(assignments) > 1, 60, "it has joined again, and read all new records")
+
+    def test_a_late_commit_from_outside_the_group_is_lowered(self):
+        def commit_as_read(offset, epoch):
+            partitions = [{"partition_index": 0, "committed_offset": offset, "committed_leader_epoch": epoch}]
+            request = {"group_id": "g", "generation_id_or_member_epoch": -1, "topics": [{"name": "t", "partitions": partitions}]}
+            answers = (ask(node, "OffsetCommit", 7, **request) for node in self.nodes.values())
+            return any(answer["topics"][0]["partitions"][0]["error_code"] == 0 for answer in answers)
+
+        def leader_epoch():
+            return ask(self.nodes[3], "Metadata", 7, topics=[{"name": "t"}])["topics"][0]["partitions"][0]["leader_epoch"]
+
+        commit(self.addresses, "g", "t", 5)
+        before = leader_epoch()
+        self.lose_replica()
+        self.recover()
+        self.write("new", 30)
+        wait_until(lambda: committed(self.addresses, "g", "t") == 0, 60, "the offset is lowered")
+        for epoch, expected in (leader_epoch(), 10), (before, 0):
+            wait_until(lambda epoch=epoch: commit_as_read(10, epoch), 60, "the commit")
+            self.assertEqual(committed(self.addresses, "g", "t"), expected)
 
 
 if __name__ == "__main__":
