@@ -12,7 +12,7 @@ set(CHRONIK_MUTATED_SOURCES
   kernel/groups/copied_offset.cc
   kernel/health/lane_watch.cc
   features/links/pure/copy.cc
-  features/archive/restore/transaction_cut.cc
+  features/archive/horizon_search.cc features/archive/restore/transaction_cut.cc
   kernel/membership/admission.cc kernel/membership/bootstrap.cc kernel/membership/stamp_keeper.cc
   kernel/metadata/apply.cc kernel/metadata/datacenters.cc
   kernel/partition/expiry_search.cc kernel/partition/fetch_operation.cc kernel/partition/log_compaction.cc

@@ -50,7 +50,9 @@ metadata::TopicPtr AddresseeOf(const Order& order, const metadata::MetadataImage
   return order.concerns_groups() ? image.FindTopic(coordinator::kOffsetsTopic) : image.FindTopic(order.topic);
 }
 
-bool SurveysAll(const Order& order) { return order.kind == Order::Kind::kReport && order.topic.IsZero(); }
+bool SurveysAll(const Order& order) {
+  return order.kind == Order::Kind::kHorizon || (order.kind == Order::Kind::kReport && order.topic.IsZero());
+}
 
 // The nodes that may lead a partition which the order concerns. This node may not have heard of the latest election.
 std::set<NodeId> ReceiversOf(const Order& order, const metadata::MetadataImage& image) {
@@ -112,7 +114,7 @@ class ReplicaSurvey final : public Scan {
     if (partition == nullptr) return;
     const archive::Manifest& manifest = partition->archive().manifest();
     const Offset end = partition->replica().high_watermark();
-    reports_.by_group[group] = {{manifest.start, manifest.end.offset},
+    reports_.by_group[group] = {{manifest.start, manifest.end.offset, 0, partition->archive().published()},
                                 end,
                                 end <= std::max(manifest.end.offset, partition->context().log_start_offset())};
   }
@@ -226,6 +228,7 @@ void LeaderAgent::AskCoordinators(const Order& order, Callback<Result<GroupOffse
 
 void LeaderAgent::Receive(const Order& order, Callback<Reports> done) {
   if (!context_.serving()) return done({});
+  if (order.kind == Order::Kind::kHorizon) context_.archive_monitor.SetHorizon(order.horizon);
   std::map<GroupId, Report> of_metadata;
   if (order.flushes() && controller_.metadata().leads() && controller_.archiver() != nullptr) {
     const Status flushed = controller_.archiver()->Flush();

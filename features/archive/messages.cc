@@ -25,6 +25,7 @@ void Write(WireWriter& out, const Order& message) {
   if (message.kind == Order::Kind::kAbortTransactions) PutIds(out, message.producers);
   if (message.kind == Order::Kind::kFreezeAndArchive && message.attempt > 0) out.Put(message.attempt);
   if (message.kind == Order::Kind::kLastFlush) PutIds(out, message.paused);
+  if (message.kind == Order::Kind::kHorizon) out.Put(static_cast<int64_t>(message.horizon.time_since_epoch().count()));
   if (!message.concerns_groups()) return;
   out.PutCount(message.ends.size());
   for (const auto& [partition, end] : message.ends) {
@@ -36,7 +37,8 @@ void Write(WireWriter& out, const Order& message) {
 
 void Read(WireReader& in, Order& message) {
   message = {static_cast<Order::Kind>(in.Take<uint8_t>()), in.TakeTopicId()};
-  if (message.kind > Order::Kind::kLastFlush) in.Fail();
+  if (message.kind > Order::Kind::kHorizon) in.Fail();
+  if (message.kind == Order::Kind::kHorizon) message.horizon = WallTime(std::chrono::milliseconds(in.Take<int64_t>()));
   if (message.kind == Order::Kind::kLastFlush) message.paused = TakeIds<GroupId>(in);
   if (message.kind == Order::Kind::kAbortTransactions) message.producers = TakeIds<ProducerId>(in);
   if (message.kind == Order::Kind::kFreezeAndArchive && in.left() > 0) message.attempt = in.Take<uint64_t>();

@@ -31,6 +31,7 @@ struct Order {
     kLowerOffsets,    // to `ends`; only a node of release 0.5.0 sends it
     // From cluster version 6 on:
     kLastFlush,  // kFlush by a node that stops; the partitions `paused` take no records meanwhile
+    kHorizon,    // kReport without a topic, which also announces `horizon`
   };
   Kind kind = Kind::kReport;
   TopicId topic = {};
@@ -39,6 +40,7 @@ struct Order {
   std::set<ProducerId> producers = {};
   uint64_t attempt = 0;  // for kFreezeAndArchive; 0 before cluster version 5
   std::set<GroupId> paused = {};
+  WallTime horizon = {};
 
   bool concerns_groups() const { return kind >= Kind::kListOffsets && kind <= Kind::kLowerOffsets; }
   bool flushes() const { return kind == Kind::kFlush || kind == Kind::kLastFlush; }
@@ -47,7 +49,7 @@ inline constexpr metadata::ClusterVersion kLastFlushVersion = 6;
 inline constexpr std::chrono::seconds kOrderLifetime{4};
 
 struct Report {
-  metadata::ArchivedRange archived = {};  // for kRefill and kReport, of the source
+  metadata::ArchivedRange archived = {};  // for kRefill and kReport, of the source; in a survey, complete if published
   Offset end{0};
   bool done = false;  // a restored partition is done once it is sealed, and archived again
   std::string problem = {};

@@ -8,7 +8,7 @@
 //
 // A restore copies, so the new topic is an ordinary one: it is compacted, and does not depend on the deleted one.
 // Reader's order: metadata/kept_topic.h, metadata/deletion_attempt.h, messages.h, leader_agent.h, freezer.h,
-// refill_entries.h, coordinator_agent.h, restore_supervisor.h.
+// refill_entries.h, coordinator_agent.h, restore_supervisor.h. It also runs flusher.h and horizon_keeper.h.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +16,7 @@
 
 #include "features/archive/flusher.h"
 #include "features/archive/freezer.h"
+#include "features/archive/horizon_keeper.h"
 #include "features/archive/leader_agent.h"
 #include "features/archive/requests.h"
 #include "features/archive/restore_supervisor.h"
@@ -39,7 +40,11 @@ class Service final : public broker::Service, public broker::StopDuty {
   void OnImage(const metadata::MetadataImage& image, const metadata::Effect* effect) override {
     supervisor_.OnImage(image, effect);
   }
-  void Stop() override { supervisor_.Stop(); }
+  void OnServing() override { horizon_.Start(); }
+  void Stop() override {
+    supervisor_.Stop();
+    horizon_.Stop();
+  }
   void Finish(Step step, Duration timeout, Callback<Status> done) override {
     flusher_.Finish(step, timeout, std::move(done));
   }
@@ -83,6 +88,7 @@ class Service final : public broker::Service, public broker::StopDuty {
   LeaderAgent agent_;
   RestoreSupervisor supervisor_{controller_, agent_};
   Flusher flusher_{controller_, agent_};
+  HorizonKeeper horizon_{controller_, agent_};
 };
 
 }  // namespace chronik::undelete

@@ -443,8 +443,7 @@ archive::PartitionSweep::Leader Archiver::DescribeLeader() {
 
 // A deposed leader would take its successor's objects for those of another branch, so the barrier follows the listing.
 void Archiver::Sweep(bool deletes) {
-  const WallTime expired_until =
-      context_.AgreedNow() - std::chrono::ceil<WallTime::duration>(DeletedRecordsLifetime(context_, shard_.options()));
+  const WallTime expired_until = DeletedRecordsExpiredUntil(context_, archive_);
   const auto listing = std::make_shared<Listing>(
       Listing{{shard_.cluster_id(), group_, manifest(), DescribeLeader()}, {shard_.cluster_id(), expired_until}});
   const auto on_confirmed = [this, listing, deletes, begun = Now()](const Status& leads) {

@@ -33,6 +33,7 @@ class Archiver final : public Cancellable {
   bool Flush();
   void Stop();
 
+  bool published() const { return planner_.published(); }
   bool rewriting() const { return planner_.rewriting(); }
   model::ArchiveCondition condition() const;
 

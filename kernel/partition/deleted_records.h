@@ -8,8 +8,8 @@
 
 namespace chronik::partition {
 
-// How long the archive keeps the deleted records of this partition.
-Duration DeletedRecordsLifetime(const PartitionContext& partition, const archive::Options& options);
+// The archive no longer keeps the records of this partition that were deleted by then. The node must archive.
+WallTime DeletedRecordsExpiredUntil(const PartitionContext& partition, const PartitionArchive& archive);
 
 // Whether the archive keeps the deleted records of this partition.
 bool KeepsDeletedRecords(const PartitionContext& partition, const PartitionArchive& archive);

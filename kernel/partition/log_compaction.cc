@@ -8,7 +8,6 @@
 #include "kernel/base/log.h"
 #include "kernel/base/mutation.h"
 #include "kernel/metadata/topic_name.h"
-#include "kernel/partition/shard_archive.h"
 #include "kernel/records/validate.h"
 
 namespace chronik::partition {
@@ -26,13 +25,6 @@ constexpr int kRestPerWork =
 // The cleaner looks at every partition after each pass of any of them.
 constexpr Duration kBetweenQuestions = std::chrono::milliseconds(250);
 constexpr LogIndex kOnlyStatus{1};  // as CompactionStatus::wanted, it asks for no pass
-
-// The other partitions of a transaction upload it within archive.max_delay and the time of an upload. A marker waits
-// for up to two of these periods, which must not exceed max.compaction.lag.ms.
-Duration WaitForOtherUploads(const archive::Options& options, const metadata::TopicSettings& settings) {
-  const auto wanted = std::chrono::ceil<std::chrono::milliseconds>(options.max_delay * 5 / 4);
-  return std::min(wanted, std::chrono::milliseconds(settings.max_compaction_lag_ms / 2));
-}
 
 }  // namespace
 
@@ -83,6 +75,7 @@ void LogCompaction::StartOver() {
   horizon_ = {};
   wanted_ = settled_ = {};
   archived_stable_ = sampled_stable_ = sampled_end_ = {};
+  sampled_at_ = {};
   ended_ = pass_ != nullptr;
 }
 
@@ -159,11 +152,14 @@ bool LogCompaction::LeftoversCanGo() {
 }
 
 // A restore aborts the transactions that the archive does not have whole, so their records must not supersede others.
+// Their other partitions are not awaited on a full disk, nor beyond max.compaction.lag.ms, which two samples share.
 void LogCompaction::NoteArchivedTransactions() {
-  const Instant now = executor_.Now();
+  const WallTime now = context_.AgreedNow();
+  sampled_at_ = std::min(sampled_at_, now);  // the clock may have been ahead
   const auto is_archived = [&] {
-    return !archive_.enabled() || (sampled_end_ <= archive_.manifest().end.offset &&
-                                   sampled_at_ <= now - WaitForOtherUploads(archive_.shard()->options(), settings_));
+    const bool cannot_wait = replica_.disk_full() || (now - sampled_at_).count() >= settings_.max_compaction_lag_ms / 2;
+    return !archive_.enabled() ||
+           (sampled_end_ <= archive_.manifest().end.offset && (sampled_at_ < archive_.horizon() || cannot_wait));
   };
   if (!is_archived()) return;
   archived_stable_ = sampled_stable_;

@@ -135,7 +135,7 @@ class LogCompaction {
   Offset archived_stable_;  // the transactions before it have their markers in the archives of all their partitions
   Offset sampled_stable_;   // the last stable offset when the high watermark was sampled_end_
   Offset sampled_end_;
-  Instant sampled_at_ = Instant::min();
+  WallTime sampled_at_;
   int failures_ = 0;  // in a row
   Instant again_{};   // not before
   bool paused_ = false;

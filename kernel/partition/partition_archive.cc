@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/archive/horizon.h"
 #include "kernel/base/mutation.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/partition/archived_state_loader.h"
@@ -73,6 +74,13 @@ void PartitionArchive::StopArchiving() {
 }
 
 uint64_t PartitionArchive::pending_bytes() const { return archiver_ ? archiver_->condition().pending_bytes : 0; }
+
+bool PartitionArchive::published() const { return archiver_ && archiver_->published(); }
+
+WallTime PartitionArchive::horizon() const {
+  const bool kept = enabled() && replica_.store().cluster_version() >= archive::kHorizonVersion;
+  return kept ? shard_->client().monitor().horizon() : WallTime::max();
+}
 
 Status PartitionArchive::Flush() {
   if (!archiver_) return Error{ErrorCode::kStorage, "its leader does not archive"};

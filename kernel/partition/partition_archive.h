@@ -55,6 +55,10 @@ class PartitionArchive {
   // See Archiver::Flush. The error says what is in the way.
   Status Flush();
   uint64_t pending_bytes() const;
+  // Whether this replica leads, and knows that the sink has its manifest.
+  bool published() const;
+  // See archive/horizon.h. The end of time in a cluster that keeps none.
+  WallTime horizon() const;
   ShardArchive* shard() const { return shard_; }
   // Also fails the reads in progress.
   void Close();

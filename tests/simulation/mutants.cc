@@ -115,6 +115,8 @@ constexpr Mutant kMutants[] = {
     {"copy_ignores_the_lease", "a copy deletes the original's topic", "swarm:one-node,tiering,second-copy", 20, 1},
     {"young_copy_takes_the_lease", "a snapshot ousts its original", "swarm:one-node,tiering,second-copy", 20, 5},
     {"restore_keeps_half_a_transaction", "a debit without its credit", "swarm:groups,transactions,restore", 40, 6},
+    {"horizon_passes_a_stuck_partition", "an old debit without its credit", "swarm:one-node,transactions,restore", 40,
+     6},
     {"abandoned_chunks_are_garbage", "the last copy is deleted", "swarm:tiering,failover", 20, 1},
     {"replica_trusts_the_uploader", "a chunk that is gone", "swarm:one-node,tiering,emptied-sink", 20, 1},
     {"hung_disk_is_healthy", "clients wait while health is good", "swarm:one-node,lasting-fault", 20, 1},

@@ -10,6 +10,7 @@
 #include "features/archive/restore/blocking.h"
 #include "kernel/archive/block.h"
 #include "kernel/archive/flush_time.h"
+#include "kernel/archive/horizon.h"
 #include "kernel/archive/manifest_keys.h"
 #include "kernel/archive/purged_topic.h"
 #include "kernel/archive/receipt.h"
@@ -55,6 +56,8 @@ Status Catalog::List(const std::string& prefix) {
     const std::string cluster_id = object.key.substr(0, object.key.find('/'));
     if (archive::ParseReceiptKey(cluster_id, object.key)) receipts_.insert(object.key);
     if (archive::ParseBackupKey(cluster_id, object.key)) backups_.insert(object.key);
+    if (const std::optional<WallTime> horizon = archive::ParseHorizonKey(cluster_id, object.key))
+      horizons_[cluster_id] = std::max(horizons_[cluster_id], *horizon);
   };
   return Start<Status>([&](auto done) { sink_.List(prefix, add, std::move(done)); }).get();
 }
@@ -150,6 +153,11 @@ Result<WallTime> Catalog::ReadFlushTime(const std::string& cluster_id) {
   return WallTime(std::chrono::milliseconds(metadata::ParseConfigInteger(text).value_or(0)));
 }
 
+std::optional<WallTime> Catalog::HorizonOf(const std::string& cluster_id) const {
+  const auto found = horizons_.find(cluster_id);
+  return found != horizons_.end() ? std::optional(found->second) : std::nullopt;
+}
+
 std::vector<std::string> Catalog::BackupsOf(const std::string& cluster_id, GroupId group) const {
   const std::string prefix = archive::BackupPrefix(cluster_id, group);
   return {backups_.lower_bound(prefix), backups_.lower_bound(prefix + "~")};
@@ -181,8 +189,9 @@ Result<archive::Manifest> Catalog::ReadManifestToRestore(const std::string& clus
   const auto deleted_at = [&](const std::string& key) {
     return archive::ParseBackupKey(cluster_id, key).value_or(archive::ParsedBackupKey{}).deleted_at;
   };
+  const WallTime horizon = HorizonOf(cluster_id).value_or(WallTime::max());
   for (const std::string& key : std::views::reverse(keys)) {
-    if (deleted_at(key) < deleted_at(keys.back()) - upload_lag) break;
+    if (deleted_at(key) < std::min(deleted_at(keys.back()), horizon) - upload_lag) break;
     const Result<archive::Backup> backup = ReadBackup(key);
     if (!backup.ok() && !IsDamage(backup.error())) return backup.error();
     if (!backup.ok() || !Prepend(cluster_id, group, *backup, *manifest)) break;

@@ -64,6 +64,8 @@ class Catalog {
   std::optional<WallTime> LastWritten(const std::string& prefix) const;
   // See archive/flush_time.h. The epoch if the object is missing or unreadable.
   Result<WallTime> ReadFlushTime(const std::string& cluster_id);
+  // See archive/horizon.h. Empty for the archive of a cluster version that has none.
+  std::optional<WallTime> HorizonOf(const std::string& cluster_id) const;
 
   // The keys of a partition's backups of deleted records, as they were listed.
   std::vector<std::string> BackupsOf(const std::string& cluster_id, GroupId group) const;
@@ -75,7 +77,7 @@ class Catalog {
                                                   const archive::Manifest& manifest);
 
   // ReadManifest for a restore. Where archive/purged_topic.h applies, it begins with the records that were deleted
-  // within `upload_lag` before the last deletion. Its chunks may then skip entries without records.
+  // from `upload_lag` before the horizon or the last deletion on. Its chunks may then skip entries without records.
   Result<archive::Manifest> ReadManifestToRestore(const std::string& cluster_id, GroupId group, std::string_view topic,
                                                   std::chrono::milliseconds upload_lag);
 
@@ -108,6 +110,7 @@ class Catalog {
   std::set<std::string> receipts_;  // their keys
   std::set<std::string> backups_;   // likewise
   std::set<std::string> clusters_with_receipts_;
+  std::map<std::string, WallTime> horizons_;  // by cluster
   std::deque<archive::Object> expected_;
   std::map<std::string, std::future<Result<Bytes>>> fetched_;  // whole chunks, by key
 };

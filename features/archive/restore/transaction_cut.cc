@@ -140,7 +140,8 @@ class CutSearch {
   // The coordinators have either forgotten the producer, or not uploaded their first record of it.
   void ExamineUnknown(const Markers& markers) {
     const auto is_new = [this](const ArchivedMarker& marker) {
-      return IsDoubtful(marker) && marker.time > newest_ - limits_.upload_lag && marker.epoch < kExhaustedEpoch;
+      return IsDoubtful(marker) && marker.time > std::min(newest_ - limits_.upload_lag, limits_.horizon) &&
+             marker.epoch < kExhaustedEpoch;
     };
     for (const auto& own : std::views::values(markers)) {
       if (!std::ranges::all_of(own, is_new)) return;
@@ -158,11 +159,12 @@ class CutSearch {
     const auto found = tails_.find(name);
     if (found == tails_.end()) return limits_.image_written > ended;
     const ArchivedTail& tail = found->second;
-    // The objects in a copy of the sink have the time of the copy.
-    if (ended + limits_.upload_lag < std::min(tail.written.value_or(newest_), newest_)) return true;
-    if (!commit.completed || has_earlier_marker) return false;
     const bool goes_on = tail.all_deleted || tail.newest_record > ended + kClockSkew;
-    return goes_on && tail.written > ended;
+    // The objects in a copy of the sink have the time of the copy. Behind the horizon, a recent manifest may be that
+    // of old records.
+    const bool is_overdue = ended + limits_.upload_lag < std::min(tail.written.value_or(newest_), newest_);
+    if (is_overdue && (goes_on || ended <= limits_.horizon)) return true;
+    return commit.completed && !has_earlier_marker && goes_on && tail.written > ended;
   }
 
   const std::map<ProducerId, Producer>& producers_;

@@ -44,6 +44,7 @@ struct CutLimits {
   WallTime whole_until = {};  // transactions that had ended by then are not examined
   WallTime image_written = {};
   std::chrono::milliseconds upload_lag{};  // the longest that a sound cluster has
+  WallTime horizon = WallTime::max();      // after it, uploads may have had any lag
 };
 
 struct Cut {

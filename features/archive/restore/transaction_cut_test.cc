@@ -122,6 +122,23 @@ TEST(TransactionCut, AMarkerThatWasDeletedIsNotMissing) {
   EXPECT_FALSE(bank.Find(bank.Markers(1), {}, TimeOf(1)).time) << "a flush has vouched for the empty partition";
 }
 
+TEST(TransactionCut, ExpectsAnyLagBehindTheHorizon) {
+  const WallTime much_later = TimeOf(0) + 10 * kLag;
+  const CutLimits limits{.upload_lag = kLag, .horizon = TimeOf(-1)};
+  const auto undone = [&](Transfers& bank, const ArchivedTail& credits) {
+    bank.cut.AddRecord(PartitionId(1), much_later, {"another", std::nullopt});
+    return bank.cut.Find({{{"debits", 0}, bank.Markers(2)}, {{"credits", 0}, credits}}, limits).undone[{"debits", 0}];
+  };
+  Transfers known;
+  known.Decide(2);
+  ArchivedTail backlog = known.Markers(1);
+  backlog.written = much_later;
+  EXPECT_EQ(undone(known, backlog), OffsetsIn(1, 2));
+  EXPECT_EQ(undone(known, {}), OffsetsIn(0, 2)) << "it was never uploaded";
+  Transfers unknown;
+  EXPECT_EQ(undone(unknown, backlog), OffsetsIn(0, 2)) << "its coordinator was never uploaded";
+}
+
 TEST(TransactionCut, KeepsTheCommitsOfForgottenProducers) {
   Transfers bank;
   ArchivedTail inherited = bank.Markers(1);

@@ -16,8 +16,8 @@
 namespace chronik::restore {
 namespace {
 
-// The markers of this many times the lag of uploads are examined, so their chunks are read twice.
-constexpr int kLagsExamined = 4;
+// An archive without a horizon is taken to be whole until this many times the lag of uploads before its end.
+constexpr int kLagsWithoutHorizon = 3;
 
 class TransactionScan {
  public:
@@ -33,10 +33,14 @@ class TransactionScan {
     }
     const Result<WallTime> flushed = catalog_.ReadFlushTime(source_.cluster_id());
     if (!flushed.ok()) return flushed.error();
+    const WallTime newest = cut_.newest_record();
+    const std::optional<WallTime> horizon = catalog_.HorizonOf(source_.cluster_id());
+    // One lag more allows for wrong clocks, and for a copy of the sink whose objects arrive in any order.
+    const WallTime trusted = std::min(newest, horizon.value_or(newest - kLagsWithoutHorizon * target_.upload_lag));
     const CutLimits limits{
-        std::max(*flushed, cut_.newest_record() - kLagsExamined * target_.upload_lag),
+        std::max(*flushed, trusted - target_.upload_lag),
         catalog_.LastWritten(archive::MetadataPrefix(source_.cluster_id()) + "image-").value_or(WallTime::max()),
-        target_.upload_lag};
+        target_.upload_lag, horizon.value_or(WallTime::max())};
     std::vector<metadata::TopicPtr> topics;
     source_.ForEachTopic([&](const metadata::TopicPtr& topic) {
       if (topic->id != coordinators.id) topics.push_back(topic);

@@ -193,6 +193,17 @@ class Backup(ClusterTest):
             node.await_event(lambda value=value: read_all(node.address, "witness") == [value.encode()], 60, "compaction")
         self.assertEqual(read_all(node.address, "ledger"), [b"1", b"2", b"3"])
 
+    def test_compaction_takes_transactions_once_the_horizon_has_passed_them(self):
+        node = self.enterContext(Chronikd(config=settings(self.sink), env={"CHRONIK_BROKER_LOG_CLEANER_BACKOFF": "100ms"}))
+        create(node.address, "ledger", config={"cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0"})
+        bank = new_producer(node.address, {"transactional.id": "bank"})
+        bank.init_transactions(deadline_for(60))
+        for value in "1", "2", "3":
+            bank.begin_transaction()
+            bank.produce("ledger", value, "key")
+            bank.commit_transaction(deadline_for(60))
+        wait_until(lambda: read_all(node.address, "ledger") == [b"3"], 60, "compaction")
+
     def test_a_transaction_is_restored_whole_or_not_at_all(self):
         node = self.start()
         create(node.address, "debits", config={"remote.storage.enable": "true"})

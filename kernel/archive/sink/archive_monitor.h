@@ -2,11 +2,13 @@
 // The archive's metrics (docs/metrics.md) and its condition on this node. Any thread.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <map>
 #include <mutex>
 #include <vector>
 
+#include "kernel/base/clock.h"
 #include "kernel/host/metrics.h"
 #include "kernel/model/archive_condition.h"
 
@@ -21,8 +23,13 @@ class ArchiveMonitor {
   static constexpr size_t kMetadataSource = SIZE_MAX;
   static constexpr size_t kLeaseSource = SIZE_MAX - 1;
   static constexpr size_t kRestoreSource = SIZE_MAX - 2;
+  static constexpr size_t kHorizonSource = SIZE_MAX - 3;
   void Report(size_t source, model::ArchiveCondition condition);
   model::ArchiveCondition condition() const;
+
+  // See archive/horizon.h. It holds nothing back until a service keeps it.
+  WallTime horizon() const { return horizon_; }
+  void SetHorizon(WallTime horizon) { horizon_ = horizon; }
 
   host::Metric& uploaded_chunks;
   host::Metric& uploaded_bytes;
@@ -33,6 +40,7 @@ class ArchiveMonitor {
   host::Metric& request_latency;
 
  private:
+  std::atomic<WallTime> horizon_ = WallTime::max();
   mutable std::mutex mutex_;
   std::map<size_t, model::ArchiveCondition> conditions_;
   std::vector<host::ComputedGauge> gauges_;  // last: they read the rest

@@ -34,6 +34,8 @@ class MetadataArchiver final : public Cancellable {
   Status Flush();
   void Stop();
   sink::SinkClient& client() { return *client_; }
+  const archive::Access& access() const { return access_; }
+  uint64_t published_changes() const { return published_ ? published_->changes() : 0; }
 
  private:
   Instant Now() const { return context_.executor.Now(); }

@@ -8,6 +8,7 @@
 
 #include <numeric>
 #include "features/archive/restore/restore.h"
+#include "kernel/archive/horizon.h"
 #include "tests/simulation/brokers/identity.h"
 #include "tests/simulation/swarm/audit.h"
 #include "tests/simulation/swarm/links.h"
@@ -17,6 +18,8 @@
 
 namespace chronik::sim::swarm {
 namespace {
+
+constexpr std::chrono::seconds kUploadLag{2};  // twice archive.max_delay
 
 void RunWithSink(World& world, Traffic& traffic, const std::vector<size_t>& slots, Bucket* sink) {
   const auto reconfigure = [&](Bucket* bucket) {
@@ -60,7 +63,19 @@ Status RestoreInto(World& world, log::LogStore& store, Executor& lane, model::Li
                            .now = lane.WallNow(),
                            .on_restored = [](const auto&) {},
                            .on_progress = [](const auto&) { return Status(); },
-                           .yield = [] { Scheduler::Sleep(1ms); }});
+                           .yield = [] { Scheduler::Sleep(1ms); },
+                           .upload_lag = kUploadLag});
+}
+
+// The others go on for much longer than a sound cluster's uploads lag. It may be a coordinator's partition.
+void FailUploadsOfOnePartition(World& world) {
+  const metadata::ImagePtr image = world.cluster.NewestImage();
+  std::vector<GroupId> groups;
+  image->ForEachTopic([&groups](const metadata::TopicPtr& topic) {
+    for (const metadata::Partition& partition : topic->partitions) groups.push_back(partition.group);
+  });
+  world.failing_prefix = archive::PartitionPrefix(image->cluster_id(), groups[world.random().Below(groups.size())]);
+  world.client.Sleep(5 * kUploadLag);
 }
 
 }  // namespace
@@ -106,7 +121,10 @@ void EmptiedSink(World& world, Traffic& traffic) {
 void Restore(World& world, Traffic& traffic) {
   traffic.Start();
   world.client.Sleep(world.random().Between(0s, 3s));
+  const bool has_horizon = world.cluster.NewestImage()->cluster_version() >= archive::kHorizonVersion;
+  if (has_horizon && world.Has(Feature::kTransactions) && world.random().OneIn(2)) FailUploadsOfOnePartition(world);
   world.other_bucket = world.bucket;
+  world.failing_prefix.clear();
   traffic.Finish();
 
   world.ledger.restored_transactions.clear();

@@ -83,7 +83,10 @@ void World::Configure(brokers::Cluster& machines, const std::function<Bucket*(si
     if (sink_of(slot) == nullptr) return nullptr;
     return std::make_unique<sink::TestSink>(
         *sink_of(slot), [this](Duration delay, Task task) { scheduler.After(delay, std::move(task)); },
-        [this](sink::TestSink::Call call, const std::string&) { return DrawFate(weather, call, random()); });
+        [this](sink::TestSink::Call call, const std::string& key) {
+          const bool fails = !failing_prefix.empty() && key.starts_with(failing_prefix);
+          return DrawFate(fails ? brokers::Weather::kDown : weather, call, random());
+        });
   });
 }
 

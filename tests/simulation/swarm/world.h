@@ -52,6 +52,7 @@ class World {
   Bucket bucket;
   Bucket other_bucket;
   brokers::Weather weather = brokers::Weather::kFine;
+  std::string failing_prefix;  // for the keys with it, the sink is down in any weather
   // This applies to a node from its next start on.
   std::vector<Bucket*> sinks;  // by slot; null: none
 
