@@ -13,7 +13,6 @@ namespace {
 
 constexpr int kSurveysPerUploadDelay = 4;
 constexpr std::chrono::seconds kSurveyIntervalMin{1};
-constexpr std::chrono::minutes kHorizonTolerance{2};
 
 }  // namespace
 
@@ -75,8 +74,9 @@ void HorizonKeeper::Store(WallTime horizon) {
   if (std::ranges::count(office_.keys, key) != 0) return Rest();
   controller_.archiver()->client().Store(key, Bytes::Copy(AsBytes(key)), [this, horizon, key](const Status& stored) {
     office_.error = stored.ok() ? "" : stored.error().message;
+    const bool is_first = !office_.stored;
     if (stored.ok()) OnStored(horizon, key);
-    Rest();
+    stored.ok() && is_first ? Tick() : Rest();
   });
 }
 
@@ -92,13 +92,12 @@ void HorizonKeeper::OnStored(WallTime horizon, const std::string& key) {
 void HorizonKeeper::Rest() {
   if (context_.stopping()) return;
   context_.archive_monitor.Report(sink::ArchiveMonitor::kHorizonSource, {.error = Problem()});
-  timer_.Start(std::max<Duration>(options_.max_delay / kSurveysPerUploadDelay, kSurveyIntervalMin), [this] { Tick(); });
+  const Duration interval = InCharge() ? options_.max_delay / kSurveysPerUploadDelay : Duration(0);
+  timer_.Start(std::max<Duration>(interval, kSurveyIntervalMin), [this] { Tick(); });
 }
 
-// A new leader of a partition lists its objects after delete_delay.
 std::string HorizonKeeper::Problem() const {
-  const Duration patience = 3 * options_.max_delay + options_.delete_delay + kHorizonTolerance;
-  if (context_.executor.Now() - office_.advanced_at <= patience) return "";
+  if (context_.executor.Now() - office_.advanced_at <= archive::HorizonPatience(options_)) return "";
   const std::string cause =
       office_.error.empty() ? office_.search.Awaited(*context_.state().image) + " is not archived" : office_.error;
   return cause + "; until that ends, no topic's new transactions are compacted";

@@ -12,12 +12,19 @@
 #include <string_view>
 
 #include "kernel/archive/key_text.h"
+#include "kernel/archive/options.h"
 #include "kernel/base/clock.h"
 #include "kernel/metadata/cluster_version.h"
 
 namespace chronik::archive {
 
 inline constexpr metadata::ClusterVersion kHorizonVersion = 6;
+
+// The horizon of a sound cluster advances more often. A partition's new leader lists its objects after delete_delay.
+inline Duration HorizonPatience(const Options& options) {
+  constexpr std::chrono::minutes kTolerance{2};
+  return 3 * options.max_delay + options.delete_delay + kTolerance;
+}
 
 // It sorts before the metadata and the partitions, so a copy of the sink has at least what its horizon promises.
 inline std::string HorizonPrefix(std::string_view cluster_id) { return std::string(cluster_id) + "/horizon-"; }

@@ -152,12 +152,14 @@ bool LogCompaction::LeftoversCanGo() {
 }
 
 // A restore aborts the transactions that the archive does not have whole, so their records must not supersede others.
-// Their other partitions are not awaited on a full disk, nor beyond max.compaction.lag.ms, which two samples share.
+// Their other partitions are not awaited beyond max.compaction.lag.ms, which two samples share. Nor may a late horizon
+// keep a disk full; the archive then keeps the chunks from before the compaction.
 void LogCompaction::NoteArchivedTransactions() {
   const WallTime now = context_.AgreedNow();
   sampled_at_ = std::min(sampled_at_, now);  // the clock may have been ahead
   const auto is_archived = [&] {
-    const bool cannot_wait = replica_.disk_full() || (now - sampled_at_).count() >= settings_.max_compaction_lag_ms / 2;
+    const bool cannot_wait = (replica_.disk_full() && archive_.horizon_is_late()) ||
+                             (now - sampled_at_).count() >= settings_.max_compaction_lag_ms / 2;
     return !archive_.enabled() ||
            (sampled_end_ <= archive_.manifest().end.offset && (sampled_at_ < archive_.horizon() || cannot_wait));
   };

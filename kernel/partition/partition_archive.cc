@@ -82,6 +82,11 @@ WallTime PartitionArchive::horizon() const {
   return kept ? shard_->client().monitor().horizon() : WallTime::max();
 }
 
+bool PartitionArchive::horizon_is_late() const {
+  return enabled() && horizon() < context_.AgreedNow() - std::chrono::ceil<WallTime::duration>(
+                                                             archive::HorizonPatience(shard_->options()));
+}
+
 Status PartitionArchive::Flush() {
   if (!archiver_) return Error{ErrorCode::kStorage, "its leader does not archive"};
   if (archiver_->Flush()) return {};

@@ -59,6 +59,7 @@ class PartitionArchive {
   bool published() const;
   // See archive/horizon.h. The end of time in a cluster that keeps none.
   WallTime horizon() const;
+  bool horizon_is_late() const;  // or this node has not heard of it yet
   ShardArchive* shard() const { return shard_; }
   // Also fails the reads in progress.
   void Close();
