@@ -35,12 +35,13 @@ bool HorizonKeeper::InCharge() const {
 WallTime HorizonKeeper::AgreedNow() const { return context_.shards.at(ShardId(0)).agreed_clock.Now(context_.executor); }
 
 void HorizonKeeper::Tick() {
-  if (InCharge()) return office_.stored ? Survey(*office_.stored) : List();
+  if (InCharge()) return office_.stored && context_.executor.Now() < office_.list_at ? Survey(*office_.stored) : List();
   office_ = {context_.executor.Now()};
   Rest();
 }
 
-// Without a first horizon, a restore could not tell a partition that has failed from the start.
+// The listing is repeated, to find the keys that failed or late requests have left. Without a first horizon, a restore
+// could not tell a partition that has failed from the start.
 void HorizonKeeper::List() {
   const auto keys = std::make_shared<std::vector<std::string>>();
   const std::string cluster_id = context_.state().image->cluster_id();
@@ -51,6 +52,8 @@ void HorizonKeeper::List() {
     office_.error = listed.ok() ? "" : listed.error().message;
     if (!listed.ok()) return Rest();
     office_.keys = *keys;
+    office_.list_at = context_.executor.Now() + options_.full_sweep_interval;
+    if (office_.stored) return Tick();
     if (keys->empty()) return Store(AgreedNow() - std::chrono::ceil<WallTime::duration>(2 * options_.max_delay));
     office_.stored = archive::ParseHorizonKey(cluster_id, std::ranges::max(*keys));
     Tick();
@@ -80,7 +83,6 @@ void HorizonKeeper::Store(WallTime horizon) {
   });
 }
 
-// A key that cannot be removed does no harm, and the next leader lists it.
 void HorizonKeeper::OnStored(WallTime horizon, const std::string& key) {
   office_.stored = horizon;
   office_.advanced_at = context_.executor.Now();

@@ -25,6 +25,7 @@ class HorizonKeeper {
   // What this node has learned since it leads.
   struct Office {
     Instant advanced_at = {};
+    Instant list_at = {};
     HorizonSearch search = {};
     std::optional<WallTime> stored = {};
     std::vector<std::string> keys = {};  // of the horizons in the sink

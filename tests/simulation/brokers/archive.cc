@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "kernel/archive/block.h"
+#include "kernel/archive/horizon.h"
 #include "kernel/archive/manifest_keys.h"
 #include "kernel/archive/receipt.h"
 #include "kernel/archive/sweep.h"
@@ -212,9 +213,11 @@ std::string Archive::WhyNotSettled() {
   }
   size_t images = 0;
   size_t leases = 0;
+  size_t horizons = 0;
   for (const auto& [key, object] : bucket_) {
     if (!key.starts_with(archive::ClusterPrefix(image_->cluster_id())) || named.contains(key)) continue;
     if (key.find("/lease-") != std::string::npos && ++leases <= kLeasePageMarkers + 2) continue;
+    if (archive::ParseHorizonKey(image_->cluster_id(), key) && ++horizons == 1) continue;
     const bool current = key.starts_with(archive::MetadataPrefix(image_->cluster_id())) && HoldsImage(object, *image_);
     if (!current || ++images > 1) return "nothing names " + key;
   }
