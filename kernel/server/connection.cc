@@ -529,6 +529,12 @@ bool Connection::BlocksLobby() {
   return shard_.lobby.IsInside(ticket_) && !waits_for_us && ++stalled_checks_ > 3 && shard_.lobby.crowded();
 }
 
+// Whether requests that the client has sent are not done with yet. They may still be in the socket.
+bool Connection::HasBacklog() {
+  boost::system::error_code ignored;
+  return !slots_.empty() || !reading_ || end_ > begin_ || stream_.socket().available(ignored) > 0;
+}
+
 void Connection::OnTimer() {
   const auto now = SteadyClock::now();
   // The wait for a place in the lobby is not the client's fault.
@@ -537,7 +543,7 @@ void Connection::OnTimer() {
     return Refuse("it did not authenticate within security.authentication_timeout");
   if (BlocksLobby()) return Refuse("it authenticates slowly while other clients wait for memory");
   if (Unread() > state_.limits.idle_timeout) return Refuse("it does not read its responses");
-  if (hung_up_ && now - *hung_up_ > state_.limits.partial_timeout) return Close();
+  if (hung_up_ && now - *hung_up_ > state_.limits.partial_timeout && !HasBacklog()) return Close();
   if (ending_ && !writing_) {
     const auto end = std::ranges::find_if(slots_, [](const Slot& slot) { return slot.end.has_value(); });
     return end == slots_.end() ? Close() : Refuse(*end->end);

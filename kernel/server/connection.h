@@ -103,6 +103,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void Refuse(const std::string& why);  // closes, and says so in the log
   bool Identified() const { return greeted_ && session_->identified(); }
   bool BlocksLobby();
+  bool HasBacklog();
   bool IsThrottled();
   bool CloseIfRevoked();
 

@@ -66,6 +66,21 @@ TEST_F(ServerTest, AfterAHangUpTheClientSeesTheEndAndWhatItHasSentIsStillDispatc
   }
 }
 
+TEST_F(ServerTest, AConnectionThatWasHungUpStaysOpenWhileTheServerWorksOffItsRequests) {
+  Start({.partial_timeout = std::chrono::milliseconds(30)});
+  const Client client(port_);
+  ASSERT_TRUE(client.Ask("misdirected") && client.Ask("being forwarded"));
+  ASSERT_TRUE(requests_.Came(2));
+  OnShard(0, [&] { requests_.Take(0).HangUp("no leader"); });
+  ASSERT_TRUE(client.Closed());
+  for (int timeouts = 0; timeouts < 3; ++timeouts) {
+    const Client witness(port_);
+    ASSERT_TRUE(witness.Send(Framed("half a request").substr(0, 6)) && witness.Closed());
+  }
+  ASSERT_TRUE(client.Ask("sent much later"));
+  EXPECT_TRUE(requests_.Came(3));
+}
+
 // The client is gone, though it might wait for its answer; the request may stay for long.
 TEST_F(ServerTest, AClosedConnectionGivesItsPlaceBackThoughItsRequestIsStillHeld) {
   Limits limits;
