@@ -86,9 +86,9 @@ void Finish(Work work, std::vector<model::ProduceOutcome> outcomes) {
   if (work.acks == model::Acks::kNone) {
     // The client hears nothing; a closed connection is the only sign that something went wrong, as with Apache Kafka.
     work.call->NoteErrors(work.response);
-    // Requests that the client has sent meanwhile can still be forwarded to the new leader.
+    // Requests that the client has sent meanwhile are still stored or forwarded: it will not repeat them.
     if (misdirected) return work.call->HangUp("a Produce request with acks=0 came to a broker that does not lead");
-    if (failed) return work.call->Close("a Produce request with acks=0 failed");
+    if (failed) return work.call->HangUp("a Produce request with acks=0 failed");
     return work.call->NoReply();
   }
   if (moved) {

@@ -72,9 +72,12 @@ TEST_F(ProduceTest, TheTopicDecidesHowLargeARecordMayBeOnceDecompressed) {
             Code(KafkaError::kInvalidRecord));
 }
 
-TEST_F(ProduceTest, AFailureWithoutAcksClosesTheConnection) {
-  EXPECT_TRUE(Ask(ProduceTo("missing", 0, Batch({"a"}), 0), kProduceVersion).is(Answer::Kind::kClose));
-  EXPECT_TRUE(Ask(ProduceTo("t", 0, Spoilt(40), 0), kProduceVersion).is(Answer::Kind::kClose));
+TEST_F(ProduceTest, AFailureWithoutAcksClosesTheConnectionButSparesTheRequestsBehindIt) {
+  for (const auto& request : {ProduceTo("missing", 0, Batch({"a"}), 0), ProduceTo("t", 0, Spoilt(40), 0)}) {
+    const auto asked = Ask(request, kProduceVersion);
+    ASSERT_TRUE(asked.is(Answer::Kind::kClose));
+    EXPECT_TRUE(asked.answer().hang_up);
+  }
 }
 
 TEST_F(ProduceTest, OtherAcksAreRefused) {
