@@ -138,6 +138,14 @@ TEST_F(ClusterHealthTest, ABrokenLinkAndAStuckShardShowOnOtherNodes) {
   AwaitHealthOnAll();
 }
 
+TEST_F(ClusterHealthTest, APeerIsReadyAtOnceAfterALossOfTheLinkThatItHasNotNoticed) {
+  StartAll();
+  AwaitHealthOnAll();
+  network_.Flap(NodeId(2), NodeId(3));
+  threads_.Run();
+  EXPECT_THAT(Wrong(2), IsEmpty());
+}
+
 TEST_F(ClusterHealthTest, ANodeThatHasShutDownLeavesTheIsrAtOnce) {
   StartAll();
   CreateOn("t", {NodeId(1), NodeId(2), NodeId(3)});

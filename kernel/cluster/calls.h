@@ -75,6 +75,7 @@ enum class Topic : uint8_t {
   kVitals = 15,          // the sender's model::Vitals
   kEndWait = 16,         // see FloorExchange::EndWait; a FailoverRequest
   kValidatorHint = 17,   // a validator of the sender has a hint for the receiver's validator of the same name
+  kStatusWanted = 18,    // the sender has connected, and lacks the receiver's kStatus
 };
 
 class Calls {

@@ -105,6 +105,14 @@ void TestTransport::Heal(NodeId a, NodeId b) {
   Connect(a, b);
 }
 
+void TestTransport::Flap(NodeId who, NodeId other) {
+  network_.Post([this, who, other] {
+    Node& node = *Running(who);
+    node.sink->on_peer(node.sink->ctx, other.value, 0, CHR_E_TIMEOUT, Str("silent"));
+    if (Accepts(node, *Running(other))) node.sink->on_peer(node.sink->ctx, other.value, 1, CHR_OK, Str(""));
+  });
+}
+
 chr_status TestTransport::Send(Node& from, NodeId to, uint32_t lane, const chr_buf* bufs, size_t count) {
   if (full_) return CHR_E_BUSY;
   if (from.sink == nullptr || !from.connected.contains(to)) return CHR_E_CLOSED;

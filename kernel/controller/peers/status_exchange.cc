@@ -50,6 +50,7 @@ StatusExchange::StatusExchange(Context& context, const ClusterGuard& guard,
                                         [this](NodeId from, model::NodeStatus status) {
                                           received_[from] = {std::move(status), context_.executor.Now()};
                                         });
+  context.calls.Handle(cluster::Topic::kStatusWanted, [this](NodeId from, ByteView) { SendTo(from); });
 }
 
 void StatusExchange::Start(ReplicaUpkeep& upkeep) {
@@ -73,8 +74,10 @@ void StatusExchange::OnServing() {
   Inspect();
 }
 
+// A peer need not notice that the link to it was down. It counts as not ready until its status is here again.
 void StatusExchange::OnPeer(NodeId peer, bool up) {
   if (!up) received_.erase(peer);
+  if (up && !received_.contains(peer)) context_.calls.Notify(peer, cluster::Topic::kStatusWanted, {});
   vitals_.OnPeer(peer, up);
   const std::vector<NodeId> connected = HeardPeers();
   if (std::exchange(own_.connected, connected) != connected) Broadcast();
@@ -138,11 +141,13 @@ model::NodeStatus StatusExchange::StatusFor(NodeId peer) const {
   return status;
 }
 
+void StatusExchange::SendTo(NodeId peer) {
+  if (context_.state().connected.contains(peer) && guard_.RevisionOf(peer) > 0)
+    context_.calls.Notify(peer, cluster::Topic::kStatus, cluster::Encode(StatusFor(peer)));
+}
+
 void StatusExchange::Broadcast() {
-  for (const NodeId peer : context_.state().connected) {
-    if (guard_.RevisionOf(peer) > 0)
-      context_.calls.Notify(peer, cluster::Topic::kStatus, cluster::Encode(StatusFor(peer)));
-  }
+  for (const NodeId peer : context_.state().connected) SendTo(peer);
 }
 
 void StatusExchange::Inspect() {

@@ -62,6 +62,7 @@ class StatusExchange {
   void CollectFindings();
   std::vector<NodeId> HeardPeers() const;
   model::NodeStatus StatusFor(NodeId peer) const;
+  void SendTo(NodeId peer);
   void Broadcast();
 
   Context& context_;
