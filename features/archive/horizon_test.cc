@@ -107,6 +107,28 @@ TEST_F(HorizonTest, HealthNamesThePartitionWithoutALeaderThatHoldsItBack) {
   Until([&] { return HasPassed(written) && !Health(1).contains("alone-0 is not archived"); }, kLong);
 }
 
+// A full disk would have let compaction take transactions until the mend.
+TEST_F(HorizonTest, UncompactedChunksStayUntilALateHorizonHasCaughtUp) {
+  Begin();
+  Fail(Objects());
+  Write(1);
+  ref_ = CreateOn("table", {NodeId(1)}, {{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "100"}});
+  const auto archived_bytes = [&] {
+    uint64_t bytes = 0;
+    for (const archive::Chunk& chunk : ManifestAt(1).chunks) bytes += chunk.log_bytes;
+    return bytes;
+  };
+  threads_.Advance(std::chrono::minutes(3));
+  for (int i = 0; i < 100; ++i) Put("key", ValueAt(i));
+  threads_.Advance(kLong);
+  const uint64_t uncompacted = archived_bytes();
+  ASSERT_GT(uncompacted, 10 * ReplicaAt(1).log_bytes());
+  const WallTime mended = Now();
+  fate_ = nullptr;
+  Until([&] { return archived_bytes() < uncompacted / 2; }, 4 * kLong);
+  EXPECT_TRUE(HasPassed(mended));
+}
+
 TEST_F(HorizonTest, PurgedRecordsStayWhileAnotherPartitionFails) {
   Begin();
   const model::PartitionRef purged = CreateOn("app-repartition", {NodeId(1)}, {});

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "features/archive/plan.h"
+#include "kernel/archive/horizon.h"
 #include "kernel/base/gather.h"
 #include "kernel/base/scan.h"
 #include "kernel/cluster/rpc.h"
@@ -52,6 +53,13 @@ metadata::TopicPtr AddresseeOf(const Order& order, const metadata::MetadataImage
 
 bool SurveysAll(const Order& order) {
   return order.kind == Order::Kind::kHorizon || (order.kind == Order::Kind::kReport && order.topic.IsZero());
+}
+
+void LearnHorizon(controller::Context& context, WallTime horizon) {
+  sink::ArchiveMonitor& monitor = context.archive_monitor;
+  const WallTime now = context.shards.at(ShardId(0)).agreed_clock.Now(context.executor);
+  if (archive::HorizonIsLate(monitor.horizon(), now, context.settings.archive)) monitor.NoteLateHorizon(now);
+  monitor.SetHorizon(horizon);
 }
 
 // The nodes that may lead a partition which the order concerns. This node may not have heard of the latest election.
@@ -228,7 +236,7 @@ void LeaderAgent::AskCoordinators(const Order& order, Callback<Result<GroupOffse
 
 void LeaderAgent::Receive(const Order& order, Callback<Reports> done) {
   if (!context_.serving()) return done({});
-  if (order.kind == Order::Kind::kHorizon) context_.archive_monitor.SetHorizon(order.horizon);
+  if (order.kind == Order::Kind::kHorizon) LearnHorizon(context_, order.horizon);
   std::map<GroupId, Report> of_metadata;
   if (order.flushes() && controller_.metadata().leads() && controller_.archiver() != nullptr) {
     const Status flushed = controller_.archiver()->Flush();

@@ -26,6 +26,10 @@ inline Duration HorizonPatience(const Options& options) {
   return 3 * options.max_delay + options.delete_delay + kTolerance;
 }
 
+inline bool HorizonIsLate(WallTime horizon, WallTime now, const Options& options) {
+  return horizon < now - std::chrono::ceil<WallTime::duration>(HorizonPatience(options));
+}
+
 // It sorts before the metadata and the partitions, so a copy of the sink has at least what its horizon promises.
 inline std::string HorizonPrefix(std::string_view cluster_id) { return std::string(cluster_id) + "/horizon-"; }
 

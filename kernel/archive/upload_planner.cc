@@ -119,7 +119,7 @@ UploadPlanner::Job UploadPlanner::Next(const Manifest& manifest, const LeaderLog
   Job job = forked_ ? Idle{} : NextWrite(manifest, log, now);
   auto* const idle = std::get_if<Idle>(&job);
   if (idle == nullptr) return surveyed_ ? job : SweepNow{};
-  const auto rewrite_at = log.compacted && log.horizon_is_late ? std::optional(now + options_.max_delay) : std::nullopt;
+  const auto rewrite_at = log.compacted && log.keeps_chunks ? std::optional(now + options_.max_delay) : std::nullopt;
   for (const std::optional<Instant>& due : {sweeps_.due(), check_at_, rewrite_at}) {
     if (due) idle->until = std::min(idle->until.value_or(*due), *due);
   }
@@ -212,7 +212,7 @@ std::optional<Upload> UploadPlanner::Rewrite(const Manifest& manifest, const Lea
   if (!rewrite_from_) {
     if (!(log.compacted || must_rewrite_) || log.compacting) return std::nullopt;
     const bool bloated =
-        !log.horizon_is_late && LocalChunkBytes(manifest, log) > 2 * log.local.bytes + options_.chunk_bytes / 4;
+        !log.keeps_chunks && LocalChunkBytes(manifest, log) > 2 * log.local.bytes + options_.chunk_bytes / 4;
     const auto repairable = [&](LogIndex first) { return IsLocal(*manifest.FindByIndex(first), log); };
     if (!must_rewrite_ && !bloated && std::ranges::none_of(missing_, repairable)) return std::nullopt;
     rewrite_from_ = LogIndex{};

@@ -36,7 +36,7 @@ struct LeaderLog {
   bool compacted = false;
   bool compacting = false;  // a pass is running
   bool disk_full = false;
-  bool horizon_is_late = false;  // a restore may need records that compaction has removed; see horizon.h
+  bool keeps_chunks = false;  // a restore may need records that compaction has removed; see horizon.h
   MergeLimits local_merges = {};
   MergeLimits tier_merges = {};
 };

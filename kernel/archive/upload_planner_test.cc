@@ -197,9 +197,9 @@ TEST_F(UploadPlannerTest, CompactedChunksAreRewrittenOldestFirstWhileCompactionP
   log_.compacting = true;
   EXPECT_TRUE(NextIs<UploadPlanner::Idle>());
   log_.compacting = false;
-  log_.horizon_is_late = true;
+  log_.keeps_chunks = true;
   EXPECT_TRUE(NextIs<UploadPlanner::Idle>());
-  log_.horizon_is_late = false;
+  log_.keeps_chunks = false;
   EXPECT_EQ(RunUpload(), ChunkOf(1, 20, false));
   EXPECT_TRUE(planner_->rewriting());
   EXPECT_EQ(RunUpload(), ChunkOf(21, 40, false));

@@ -34,15 +34,6 @@ class ArchiveTest : public ArchiveFixture {
     ASSERT_EQ(ManifestAt(1).chunks.size(), 1);
     ASSERT_LT(ManifestAt(1).end.offset, Offset(120));
   }
-  void Put(const std::string& key, const std::optional<std::string>& value) {
-    records::BatchBuilder builder;
-    builder.Add(network_thread_.WallNow(), AsBytes(key), value ? std::optional(AsBytes(*value)) : std::nullopt);
-    model::ProduceRequest request;
-    request.items.push_back({ref_, builder.Build()});
-    bool acked = false;
-    At(1).on(ShardId(0)).data.Produce(std::move(request), [&](const auto& outcomes) { acked = !outcomes[0].error; });
-    Until([&] { return acked; });
-  }
   // The first chunk is verified and has a value. Its tombstone is in a later chunk.
   void DeleteAKeyOfAOnceTieredTopic() {
     StartAll();

@@ -61,6 +61,15 @@ class ArchiveFixture : public ClusterTest {
   void Write(int count, uint64_t at = 1) {
     for (int i = 0; i < count; ++i) ASSERT_FALSE(Produce(at, ref_, ValueAt(end_++)).error);
   }
+  void Put(const std::string& key, const std::optional<std::string>& value) {
+    records::BatchBuilder builder;
+    builder.Add(network_thread_.WallNow(), AsBytes(key), value ? std::optional(AsBytes(*value)) : std::nullopt);
+    model::ProduceRequest request;
+    request.items.push_back({ref_, builder.Build()});
+    bool acked = false;
+    At(1).on(ShardId(0)).data.Produce(std::move(request), [&](const auto& outcomes) { acked = !outcomes[0].error; });
+    Until([&] { return acked; });
+  }
   const archive::Manifest& ManifestAt(uint64_t at) { return *At(at).manifest(ref_.group); }
   const replica::Replica& ReplicaAt(uint64_t at) { return *At(at).replica(ref_.group); }
   void AwaitArchived(uint64_t at = 1) {

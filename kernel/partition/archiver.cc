@@ -89,7 +89,7 @@ archive::LeaderLog Archiver::DescribeLog() const {
           .compacted = context_.settings.compact,
           .compacting = archive_.compacting(),
           .disk_full = replica_.disk_full(),
-          .horizon_is_late = archive_.horizon_is_late(),
+          .keeps_chunks = archive_.horizon_is_catching_up(),
           .local_merges = merges(true),
           .tier_merges = merges(false)};
 }

@@ -83,8 +83,11 @@ WallTime PartitionArchive::horizon() const {
 }
 
 bool PartitionArchive::horizon_is_late() const {
-  return enabled() && horizon() < context_.AgreedNow() - std::chrono::ceil<WallTime::duration>(
-                                                             archive::HorizonPatience(shard_->options()));
+  return enabled() && archive::HorizonIsLate(horizon(), context_.AgreedNow(), shard_->options());
+}
+
+bool PartitionArchive::horizon_is_catching_up() const {
+  return horizon_is_late() || (enabled() && horizon() <= shard_->client().monitor().horizon_late_until());
 }
 
 Status PartitionArchive::Flush() {

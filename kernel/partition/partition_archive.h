@@ -60,6 +60,8 @@ class PartitionArchive {
   // See archive/horizon.h. The end of time in a cluster that keeps none.
   WallTime horizon() const;
   bool horizon_is_late() const;  // or this node has not heard of it yet
+  // The horizon is late, or has not passed the time at which it last was.
+  bool horizon_is_catching_up() const;
   ShardArchive* shard() const { return shard_; }
   // Also fails the reads in progress.
   void Close();

@@ -30,6 +30,9 @@ class ArchiveMonitor {
   // See archive/horizon.h. It holds nothing back until a service keeps it.
   WallTime horizon() const { return horizon_; }
   void SetHorizon(WallTime horizon) { horizon_ = horizon; }
+  // Compaction on a full disk does not wait for a late horizon, so it may have taken transactions up to this time.
+  WallTime horizon_late_until() const { return horizon_late_until_; }
+  void NoteLateHorizon(WallTime now) { horizon_late_until_ = now; }
 
   host::Metric& uploaded_chunks;
   host::Metric& uploaded_bytes;
@@ -41,6 +44,7 @@ class ArchiveMonitor {
 
  private:
   std::atomic<WallTime> horizon_ = WallTime::max();
+  std::atomic<WallTime> horizon_late_until_ = WallTime::min();
   mutable std::mutex mutex_;
   std::map<size_t, model::ArchiveCondition> conditions_;
   std::vector<host::ComputedGauge> gauges_;  // last: they read the rest
