@@ -43,8 +43,6 @@ groups::ConsumerGroupHeartbeat ToBeat(const Call& call, ConsumerGroupHeartbeatRe
   beat.topic_pattern = std::move(request.subscribed_topic_regex);
   beat.assignor = std::move(request.server_assignor);
   const metadata::ImagePtr image = call.broker.cluster.image();
-  if (const auto ms = metadata::GroupConfigInteger(*image, beat.group, metadata::kGroupSessionTimeout))
-    beat.session_timeout = groups::Milliseconds(*ms);
   if (const auto ms = metadata::GroupConfigInteger(*image, beat.group, metadata::kGroupHeartbeatInterval))
     beat.heartbeat_interval = groups::Milliseconds(*ms);
   if (const auto ms = metadata::GroupConfigInteger(*image, beat.group, metadata::kGroupAssignmentInterval))

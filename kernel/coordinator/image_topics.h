@@ -4,9 +4,11 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "kernel/groups/coordinator.h"
+#include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/image.h"
 #include "kernel/metadata/link_claims.h"
 
@@ -37,6 +39,13 @@ class ImageTopics final : public groups::Topics {
     for (const metadata::Cut& cut : metadata::CutsOf(predecessor->configs)) ends.push_back(cut.stable);
     ends.resize(topic->partitions.size(), Offset(0));
     return ends;
+  }
+
+  std::optional<Duration> SessionTimeoutOf(const std::string& group, std::string_view type) const override {
+    const std::string name = std::string(type) + ".session.timeout.ms";
+    return metadata::GroupConfigInteger(*image_, group, name.c_str()).transform([](int64_t ms) {
+      return Duration(groups::Milliseconds(ms));
+    });
   }
 
  private:

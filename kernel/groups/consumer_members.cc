@@ -51,7 +51,7 @@ void ConsumerProtocol::Leave(uint64_t token, const ConsumerGroupHeartbeat& reque
     current.pending_revocation.clear();
     core_.Emit(CurrentAssignmentRecord{group.name, request.member, current});
     ConsumerMemberDeadlines& deadlines = group.consumer()->deadlines[request.member];
-    deadlines = {core_.now.mono + SessionTimeout(request), std::nullopt};
+    deadlines = {core_.now.mono + SessionTimeout(group), std::nullopt};
     core_.WakeBy(group, *deadlines.session);
   } else {
     RemoveMember(group, request.member);
@@ -95,10 +95,7 @@ void ConsumerProtocol::Upgrade(Group& group, std::vector<Record> records) {
 void ConsumerProtocol::Start(Group& group) {
   ConsumerGroup& consumer = *group.consumer();
   for (const auto& [id, member] : consumer.members) {
-    ConsumerMemberDeadlines& deadlines = consumer.deadlines[id];
-    deadlines.session = core_.now.mono + (member.classic ? Duration(member.classic->session_timeout)
-                                                         : core_.options.consumer_session_timeout);
-    core_.WakeBy(group, *deadlines.session);
+    KeepAlive(group, id, member.classic ? Duration(member.classic->session_timeout) : SessionTimeout(group));
     if (member.classic || consumer.Current(id).state != MemberState::kUnrevokedPartitions) continue;
     ExpectRevocation(group, id);
   }

@@ -132,7 +132,7 @@ void ConsumerProtocol::Beat(uint64_t token, const ConsumerGroupHeartbeat& reques
   if (refusal.error == GroupError::kNone && !core_.takes_records && !ChangesNothing(request, members)) {
     refusal = {GroupError::kCoordinatorNotAvailable, "nothing can be written now"};
     if (request.epoch > 0) {  // it is there, and cannot say that it gave something up
-      KeepAlive(*group, request.member, SessionTimeout(request));
+      KeepAlive(*group, request.member, SessionTimeout(*group));
       if (members.deadlines.at(request.member).rebalance) ExpectRevocation(*group, request.member);
     }
   }
@@ -214,8 +214,8 @@ CurrentAssignmentValue ConsumerProtocol::Advance(Group& group, const std::string
   return next;
 }
 
-Duration ConsumerProtocol::SessionTimeout(const ConsumerGroupHeartbeat& request) const {
-  return request.session_timeout ? Duration(*request.session_timeout) : core_.options.consumer_session_timeout;
+Duration ConsumerProtocol::SessionTimeout(const Group& group) const {
+  return topics_.SessionTimeoutOf(group.name, "consumer").value_or(core_.options.consumer_session_timeout);
 }
 
 void ConsumerProtocol::KeepAlive(Group& group, const std::string& member, Duration timeout) {
@@ -250,7 +250,7 @@ void ConsumerProtocol::Alive(uint64_t token, const ConsumerGroupHeartbeat& given
   const auto owned = request.owned ? std::optional(ToSet(*request.owned)) : std::nullopt;
   const CurrentAssignmentValue next = core_.takes_records ? Advance(group, request.member, changed, owned) : before;
 
-  KeepAlive(group, request.member, SessionTimeout(request));
+  KeepAlive(group, request.member, SessionTimeout(group));
   ConsumerMemberDeadlines& deadlines = consumer.deadlines[request.member];
   if (next.state != MemberState::kUnrevokedPartitions) {
     deadlines.rebalance.reset();

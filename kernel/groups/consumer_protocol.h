@@ -54,7 +54,7 @@ class ConsumerProtocol {
   // Of a member that CheckMember took, as long as its topics are what they were.
   static bool ChangesNothing(const ConsumerGroupHeartbeat& request, const ConsumerGroup& group);
   void Refuse(uint64_t token, Refusal refusal);
-  Duration SessionTimeout(const ConsumerGroupHeartbeat& request) const;
+  Duration SessionTimeout(const Group& group) const;
   void KeepAlive(Group& group, const std::string& member, Duration timeout);
   void ExpectRevocation(Group& group, const std::string& member);
   void Alive(uint64_t token, const ConsumerGroupHeartbeat& request, Group& group);

@@ -524,6 +524,16 @@ TEST_F(Consumers, AMoveKeepsMembersAndForcesNothing) {
   EXPECT_EQ(Described().epoch, 2);
 }
 
+TEST_F(Consumers, AMoveKeepsTheGroupsOwnSessionTimeout) {
+  c.topics.session_timeout = 5min;
+  Join("a");
+  c.Fail();
+  c.Advance(299s);
+  EXPECT_EQ(State(), "Stable");
+  c.Advance(1s);
+  EXPECT_EQ(State(), "Empty");
+}
+
 TEST_F(Consumers, AMoveKeepsTheTimeToGiveUpWithinBounds) {
   const PartitionSet all = Join("a");
   Beat(JoinConsumer("b"));

@@ -43,6 +43,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "kernel/base/clock.h"
@@ -116,6 +117,8 @@ class Topics {
   // If a failback has replaced topic `old` by the one that is now called `name`: up to where the partitions of both
   // agree.
   virtual std::vector<Offset> CommonEnds(const std::string& /*name*/, const TopicId& /*old*/) const { return {}; }
+  // The group's own config for members of that type of group, if it has one.
+  virtual std::optional<Duration> SessionTimeoutOf(const std::string& group, std::string_view type) const = 0;
 };
 
 class Core;

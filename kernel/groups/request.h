@@ -281,7 +281,6 @@ struct ConsumerGroupHeartbeat {
   std::optional<std::string> assignor;
   std::optional<std::vector<TopicPartitions>> owned;
   // The group's configs, if it has any; else the coordinator's options apply.
-  std::optional<Milliseconds> session_timeout = {};
   std::optional<Milliseconds> heartbeat_interval = {};
   std::shared_ptr<const TopicFilter> filter = {};  // for its pattern, with Options::filter_patterns
   Milliseconds assignment_interval{0};             // least time between two target assignments

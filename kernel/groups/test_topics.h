@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "kernel/groups/coordinator.h"
@@ -41,6 +42,11 @@ class TestTopics : public Topics {
     return names;
   }
   int64_t Version() const override { return version_; }
+  std::optional<Duration> SessionTimeoutOf(const std::string& /*group*/, std::string_view /*type*/) const override {
+    return session_timeout;
+  }
+
+  std::optional<Duration> session_timeout;
 
  private:
   std::map<std::string, Topic> topics_;

@@ -42,7 +42,7 @@ void StreamsProtocol::Start(Group& group) {
   StreamsGroup& state = *StreamsGroup::Of(&group);
   GroupWriter writer(core_, topics_, group);
   for (const auto& [id, member] : state.members()) {
-    writer.ExtendSession(id, first_session_timeout_);
+    writer.ExtendSession(id, topics_.SessionTimeoutOf(group.name, kStreamsType).value_or(first_session_timeout_));
     writer.TimeRevocation(id);
   }
   state.runtime.reserved_bytes = state.AssignmentBytes();

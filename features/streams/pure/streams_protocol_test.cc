@@ -184,6 +184,16 @@ TEST_F(StreamsTest, SilentAndSlowMembersAreRemoved) {
   EXPECT_EQ(Described().group_state, "Empty");
 }
 
+TEST_F(StreamsTest, ANewCoordinatorKeepsTheGroupsOwnSessionTimeout) {
+  c.topics.session_timeout = settings.session_timeout = 5min;
+  Settle(a);
+  c.Fail();
+  c.Advance(299s);
+  EXPECT_EQ(Described().group_state, "Stable");
+  c.Advance(1s);
+  EXPECT_EQ(Described().group_state, "Empty");
+}
+
 TEST_F(StreamsTest, AStaticMemberReturnsToItsTasksWithoutARebalance) {
   a.instance = "one";
   Settle(a, b);
