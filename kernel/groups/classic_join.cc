@@ -80,12 +80,15 @@ void ClassicProtocol::Join(uint64_t token, const JoinGroup& request) {
   }
   if (group == nullptr) group = &core_.FindOrMake(request.group);
   const bool may_convert = group->consumer() != nullptr || group->feature() != nullptr;
-  if (may_convert && !group->HasMembers()) core_.EmitTombstones(*group);  // becomes a classic one
+  const bool is_vacant = may_convert && !group->HasMembers();
+  if (is_vacant && request.member.empty()) core_.EmitTombstones(*group);  // becomes a classic one
   if (group->classic() == nullptr) {
-    FailJoin(token, request.member, GroupError::kInconsistentGroupProtocol);
+    FailJoin(token, request.member, is_vacant ? GroupError::kUnknownMemberId : GroupError::kInconsistentGroupProtocol);
   } else if (!HasRoom(*group->classic(), request, core_)) {
     FailJoin(token, request.member, GroupError::kGroupMaxSizeReached);
     group->classic()->pending_members.erase(request.member);
+    const bool is_awaited = group->classic()->state == ClassicState::kPreparingRebalance;
+    if (is_awaited && group->classic()->members.contains(request.member)) RemoveMember(*group, request.member);
   } else if (!group->classic()->Supports(request.protocol_type, request.protocols)) {
     FailJoin(token, request.member, GroupError::kInconsistentGroupProtocol);
   } else if (request.member.empty()) {

@@ -221,6 +221,15 @@ TEST(DescribeGroups, TellsMembersMetadataAndAssignment) {
   EXPECT_EQ(reply.groups[1].state, "Dead");
 }
 
+TEST(DescribeGroups, TellsNoAssignmentDuringARebalance) {
+  TestCoordinator c;
+  MakeStable(c, {JoinOf("")});
+  c.Send(JoinOf(""));
+  const auto reply = c.Ask<DescribeGroupsReply>(DescribeGroups{{"g"}});
+  ASSERT_EQ(reply.groups[0].members.size(), 2u);
+  for (const auto& member : reply.groups[0].members) EXPECT_EQ(member.assignment, "");
+}
+
 TEST(ListGroups, FiltersByStateAndType) {
   TestCoordinator c;
   MakeStable(c, {JoinOf("")});

@@ -190,8 +190,9 @@ DescribeGroupsReply::Group ClassicProtocol::Describe(const std::string& name) {
   if (stable) described.protocol = classic->protocol.value_or("");
   for (const auto& [id, member] : classic->members) {
     DescribeGroupsReply::Member& m = described.members.emplace_back();
-    m = {id, member.instance, member.client.id, member.client.host, "", member.assignment};
-    if (!stable) continue;
+    m = {id, member.instance, member.client.id, member.client.host, "", ""};
+    if (!stable) continue;  // it may have given up its last assignment
+    m.assignment = member.assignment;
     const Protocol* const chosen = member.Find(described.protocol);
     m.metadata = chosen == nullptr ? "" : chosen->metadata;
   }

@@ -160,6 +160,17 @@ TEST(JoinGroup, AFullGroupTakesNobodyMore) {
   EXPECT_EQ(c.TakeAs<JoinGroupReply>(again)->error, GroupError::kNone);
 }
 
+TEST(JoinGroup, ARebalanceDoesNotWaitForAMemberThatFoundTheGroupFull) {
+  Options options;
+  options.max_group_size = 2;
+  TestCoordinator c(options);
+  const auto members = MakeStable(c, {JoinOf(""), JoinOf("")});
+  const uint64_t leader = c.Send(JoinOf(members[0].id));
+  c.Send(JoinOf(""));
+  EXPECT_EQ(c.Ask<JoinGroupReply>(JoinOf(members[1].id)).error, GroupError::kGroupMaxSizeReached);
+  EXPECT_TRUE(c.TakeAs<JoinGroupReply>(leader));
+}
+
 TEST(JoinGroup, AFullGroupGivesOutNoMoreIds) {
   Options options;
   options.max_group_size = 2;

@@ -183,6 +183,7 @@ void ConsumerClassicMembers::Beat(uint64_t token, const Heartbeat& request, Grou
   HeartbeatReply reply{CheckMember(consumer, request.member, request.instance, request.generation)};
   if (reply.error == GroupError::kNone) {
     KeepAlive(group, request.member);
+    if (core_.takes_records) consumer_.RefreshEpoch(group, false);  // there is no leader that would watch the topics
     const bool gives_up = consumer.Current(request.member).state == MemberState::kUnrevokedPartitions;
     if (gives_up || IsBehind(consumer, request.member) || CanGetMore(consumer, request.member)) {
       reply.error = GroupError::kRebalanceInProgress;

@@ -168,7 +168,10 @@ void ConsumerProtocol::ReplaceStatic(const std::string& old_id, const std::strin
 ConsumerMemberValue ConsumerProtocol::ValueOf(const ConsumerGroupHeartbeat& request, const ConsumerGroup& group) {
   const auto replaced = group.static_members.find(request.instance.value_or(""));
   const auto known = group.members.find(replaced == group.static_members.end() ? request.member : replaced->second);
-  ConsumerMemberValue value = known == group.members.end() ? ConsumerMemberValue{} : known->second;
+  ConsumerMemberValue value;
+  // A join says everything, and a static member may have restarted with other settings.
+  if (known != group.members.end() && !Joins(request)) value = known->second;
+  if (known != group.members.end()) value.instance = known->second.instance;
   value.classic.reset();
   if (request.instance) value.instance = request.instance;  // null: as before
   value.client_id = request.client.id;

@@ -31,6 +31,8 @@ class ConsumerProtocol {
   // Is there room for what this member is, or is to be?
   bool HasRoom(const ConsumerGroup& group, const std::string& id, const ConsumerMemberValue& member) const;
   void ReplaceStatic(const std::string& old_id, const std::string& new_id, Group& group);
+  // Subscriptions or their topics have changed: another epoch.
+  void RefreshEpoch(Group& group, bool subscriptions_changed);
   // Topics, epoch and targets are brought up to date, then the member's own assignment. `owned`: see reconcile.h.
   CurrentAssignmentValue Advance(Group& group, const std::string& member, bool subscriptions_changed,
                                  std::optional<PartitionSet> owned);
@@ -69,8 +71,6 @@ class ConsumerProtocol {
   std::set<std::string> DropUnusedPatterns(Group& group);  // returns the others
   bool EndScan(Group& group);
   int64_t MetadataHash(const ConsumerGroup& group) const;
-  // Subscriptions or their topics have changed: another epoch.
-  void RefreshEpoch(Group& group, bool subscriptions_changed);
   void AssignTargets(Group& group);
   std::string PreferredAssignor(const ConsumerGroup& group) const;
   std::vector<NamedPartitions> Named(const std::vector<TopicPartitions>& topics) const;

@@ -443,6 +443,20 @@ TEST_F(Consumers, AStaticMemberThatIsBackInTimeChangesNothingForOthers) {
   EXPECT_EQ(Described().epoch, 1);
 }
 
+TEST_F(Consumers, AStaticMemberThatRestartsKeepsNoneOfItsOldSettings) {
+  HeartbeatOf first = JoinConsumer("a", {});
+  first.instance = "i";
+  first.rack = "east";
+  first.topic_pattern = "t.*";
+  Beat(first);
+  first.epoch = kStaticLeavingEpoch;
+  Beat(first);
+  HeartbeatOf second = JoinConsumer("b", {"other"});
+  second.instance = "i";
+  EXPECT_EQ(ToSet(Beat(second).assignment.value()), PartitionSet());
+  EXPECT_FALSE(Described().members.at(0).rack);
+}
+
 TEST_F(Consumers, AStaticMemberThatStaysAwayIsOut) {
   HeartbeatOf old = JoinConsumer("a");
   old.instance = "i";

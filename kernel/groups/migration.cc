@@ -2,6 +2,7 @@
 #include "kernel/groups/migration.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 namespace chronik::groups {
@@ -10,12 +11,14 @@ namespace {
 struct Converted {
   ConsumerMemberValue member;
   PartitionSet assigned;
+  PartitionSet reported;  // what it owned when it last joined
 };
 
 std::optional<Converted> Convert(const ClassicGroup& group, const ClassicMember& member, const Topics& topics) {
-  const Protocol* const chosen = group.protocol ? member.Find(*group.protocol) : nullptr;
-  const Protocol* const spoken = chosen != nullptr || member.protocols.empty() ? chosen : &member.protocols.front();
-  const auto subscription = spoken != nullptr ? ParseSubscription(spoken->metadata) : std::nullopt;
+  // A consumer group expects a member's first protocol in its SyncGroup, which may be under way with the selected one.
+  std::vector<Protocol> protocols = member.protocols;
+  std::ranges::stable_partition(protocols, [&group](const Protocol& one) { return one.name == group.protocol; });
+  const auto subscription = protocols.empty() ? std::nullopt : ParseSubscription(protocols.front().metadata);
   const auto assigned = ParseAssignment(member.assignment);
   // The coordinator's assignors could not supply the user data that such members depend on.
   if (!subscription || !assigned || HasUserData(member.assignment)) return std::nullopt;
@@ -29,9 +32,26 @@ std::optional<Converted> Convert(const ClassicGroup& group, const ClassicMember&
                       std::nullopt,
                       member.rebalance_timeout,
                       std::nullopt,
-                      ClassicMemberMetadata{member.session_timeout, member.protocols}};
+                      ClassicMemberMetadata{member.session_timeout, std::move(protocols)}};
   converted.assigned = ToSet(*assigned, topics);
+  converted.reported = ToSet(subscription->owned, topics);
   return converted;
+}
+
+// Returns those of `wanted` that were not `taken` yet.
+std::vector<TopicPartitions> Take(PartitionSet wanted, PartitionSet& taken) {
+  std::erase_if(wanted, [&taken](const TopicPartition& partition) { return !taken.insert(partition).second; });
+  return ToTopics(wanted);
+}
+
+// A target that another member still owns is left out: the next upgrade takes an assignment for ownership.
+PartitionSet OwnedOrFree(const ConsumerGroup& group, const std::string& id) {
+  const CurrentAssignmentValue current = group.Current(id);
+  PartitionSet partitions = group.Target(id);
+  std::erase_if(partitions, [&group](const TopicPartition& partition) { return group.owners.contains(partition); });
+  partitions.merge(ToSet(current.assigned));
+  partitions.merge(ToSet(current.pending_revocation));
+  return partitions;
 }
 
 }  // namespace
@@ -41,7 +61,9 @@ PartitionSet ToSet(const std::vector<PartitionsOfTopic>& partitions, const Topic
   for (const PartitionsOfTopic& p : partitions) {
     const std::optional<Topics::Topic> topic = topics.Find(p.topic);
     if (!topic) continue;
-    for (const int32_t partition : p.partitions) set.emplace(topic->id, partition);
+    for (const int32_t partition : p.partitions) {
+      if (partition >= 0 && partition < topic->partitions) set.emplace(topic->id, partition);
+    }
   }
   return set;
 }
@@ -60,19 +82,27 @@ std::string AssignmentFor(const ClassicMemberMetadata& member, const std::vector
 std::optional<std::vector<Record>> ToConsumerGroup(const std::string& name, const ClassicGroup& classic,
                                                    const Topics& topics) {
   if (!classic.uses_consumer_protocol()) return std::nullopt;
-  std::vector<Record> records;
-  records.emplace_back(ConsumerGroupRecord{name, ConsumerGroupValue{classic.generation, 0}});
-  records.emplace_back(TargetEpochRecord{name, classic.generation});
-  PartitionSet taken;  // an assignor of the members' own may give a partition to two; here it has one owner
+  std::map<std::string, Converted> members;
   for (const auto& [id, member] : classic.members) {
     std::optional<Converted> converted = Convert(classic, member, topics);
     if (!converted) return std::nullopt;
-    std::erase_if(converted->assigned, [&](const TopicPartition& p) { return !taken.insert(p).second; });
-    const std::vector<TopicPartitions> assigned = ToTopics(converted->assigned);
-    records.emplace_back(ConsumerMemberRecord{name, id, std::move(converted->member)});
-    records.emplace_back(TargetMemberRecord{name, id, assigned});
+    members.emplace(id, *std::move(converted));
+  }
+  std::vector<Record> records;
+  const int32_t generation = classic.generation;
+  records.emplace_back(ConsumerGroupRecord{name, ConsumerGroupValue{std::max(generation, kJoiningEpoch + 1), 0}});
+  records.emplace_back(TargetEpochRecord{name, generation});
+  PartitionSet taken;  // an assignor of the members' own may give a partition to two; here it has one owner
+  std::map<std::string, std::vector<TopicPartitions>> assigned;
+  for (const auto& [id, member] : members) assigned[id] = Take(member.assigned, taken);
+  for (auto& [id, member] : members) {
+    // In a cooperative rebalance, a moving partition is in no assignment while its old owner still reads it.
+    const std::vector<TopicPartitions> revoking = Take(member.reported, taken);
+    const MemberState state = revoking.empty() ? MemberState::kStable : MemberState::kUnrevokedPartitions;
+    records.emplace_back(ConsumerMemberRecord{name, id, std::move(member.member)});
+    records.emplace_back(TargetMemberRecord{name, id, assigned[id]});
     records.emplace_back(CurrentAssignmentRecord{
-        name, id, CurrentAssignmentValue{classic.generation, classic.generation, MemberState::kStable, assigned, {}}});
+        name, id, CurrentAssignmentValue{generation, generation, state, assigned[id], revoking}});
   }
   return records;
 }
@@ -82,7 +112,6 @@ ClassicGroup ToClassicGroup(const ConsumerGroup& consumer, const Topics& topics,
   classic.protocol_type = "consumer";
   classic.generation = consumer.epoch;
   for (const auto& [id, value] : consumer.members) {
-    const auto target = consumer.targets.find(id);
     ClassicMember member;
     member.id = id;
     member.instance = value.instance;
@@ -90,7 +119,7 @@ ClassicGroup ToClassicGroup(const ConsumerGroup& consumer, const Topics& topics,
     member.session_timeout = value.classic->session_timeout;
     member.rebalance_timeout = value.rebalance_timeout;
     member.protocols = value.classic->protocols;
-    if (target != consumer.targets.end()) member.assignment = AssignmentFor(*value.classic, target->second, topics);
+    member.assignment = AssignmentFor(*value.classic, ToTopics(OwnedOrFree(consumer, id)), topics);
     classic.Add(std::move(member));
   }
   classic.leader.reset();

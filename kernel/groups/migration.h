@@ -33,7 +33,7 @@ ClassicGroup ToClassicGroup(const ConsumerGroup& consumer, const Topics& topics,
 // What a classic member has, or is to have, in its own words.
 std::string AssignmentFor(const ClassicMemberMetadata& member, const std::vector<TopicPartitions>& partitions,
                           const Topics& topics);
-// Topics that are gone are left out.
+// Topics and partitions that are gone are left out.
 PartitionSet ToSet(const std::vector<PartitionsOfTopic>& partitions, const Topics& topics);
 
 }  // namespace chronik::groups

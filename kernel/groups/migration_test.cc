@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <random>
 #include <utility>
 
 #include "kernel/groups/migration.h"
@@ -68,13 +69,15 @@ class Migration : public testing::Test {
     clients_.erase(clients_.begin() + static_cast<std::ptrdiff_t>(which));
   }
 
+  void Turn(TestClient& client) {
+    client.classic ? TurnOfClassic(client) : TurnOfConsumer(client);
+    CheckNoneIsTwice();
+  }
+
   // Until everybody has what it is to have.
   void Settle() {
     for (int round = 0; round < 40; ++round) {
-      for (TestClient& client : clients_) {
-        client.classic ? TurnOfClassic(client) : TurnOfConsumer(client);
-        CheckNoneIsTwice();
-      }
+      for (TestClient& client : clients_) Turn(client);
       c.Advance(1s);
     }
     std::set<int32_t> all;
@@ -89,6 +92,7 @@ class Migration : public testing::Test {
 
   TestCoordinator c;
   std::vector<TestClient> clients_;
+  bool hasty_ = false;  // members come and go before the group has settled
 
  private:
   int consumers_ = 0;
@@ -148,6 +152,7 @@ class Migration : public testing::Test {
     if (!reply) return;
     client.sync.reset();
     client.must_join = reply->error != GroupError::kNone;
+    if (hasty_ && reply->error == GroupError::kIllegalGeneration) return client.owned.clear();  // lost in a downgrade
     if (client.must_join) {
       EXPECT_EQ(reply->error, GroupError::kRebalanceInProgress);
       return;
@@ -204,6 +209,30 @@ TEST_F(Migration, AClassicGroupOfCooperativeMembersIsReplacedOneByOneAndBack) {
     EXPECT_EQ(TypeOf(), i == 2 ? "classic" : "consumer");
   }
 }
+
+class HastyMigration : public Migration, public testing::WithParamInterface<uint64_t> {};
+
+TEST_P(HastyMigration, NoPartitionHasTwoOwnersWhenMembersComeAndGoDuringRebalances) {
+  std::mt19937_64 random(GetParam());
+  for (int i = 0; i < 2; ++i) Start(true);
+  Settle();
+  hasty_ = true;
+  for (int step = 0; step < 300 && !HasFailure(); ++step) {
+    const size_t which = random() % clients_.size();
+    const TestClient& client = clients_[which];
+    const bool is_idle = !client.id.empty() && client.generation > 0 && !client.join && !client.sync;
+    if (random() % 8 == 0 && clients_.size() < 4) {
+      Turn(Start(random() % 2 == 0));
+    } else if (random() % (client.classic ? 16 : 3) == 0 && is_idle && clients_.size() > 1) {
+      Stop(which);
+    } else {
+      Turn(clients_[which]);
+    }
+  }
+  Settle();
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, HastyMigration, testing::Range<uint64_t>(0, 20));
 
 TEST_F(Migration, SoAreMembersThatGiveUpEverythingForARebalance) {
   for (int i = 0; i < 2; ++i) Start(true, true);
@@ -311,6 +340,51 @@ TEST_F(Migration, StaticMembersKeepTheirPlaceAcrossTheProtocols) {
   ASSERT_TRUE(joined);
   EXPECT_EQ(joined->error, GroupError::kNone);
   EXPECT_EQ(joined->leader, joined->member);
+}
+
+TEST_F(Migration, ASyncThatWasUnderWayMayNameTheSelectedProtocol) {
+  const uint64_t first = c.Send(JoinOf("", {"range", "cooperative-sticky"}));
+  c.Send(JoinOf("", {"cooperative-sticky"}));
+  c.Advance(12s);
+  const auto joined = c.TakeAs<JoinGroupReply>(first);
+  ASSERT_EQ(c.Ask<ConsumerGroupHeartbeatReply>(ConsumerJoin("a")).error, GroupError::kNone);
+  SyncGroup sync = SyncOf({joined->member, joined->generation});
+  sync.protocol = "cooperative-sticky";
+  EXPECT_EQ(c.Ask<SyncGroupReply>(sync).error, GroupError::kRebalanceInProgress);
+}
+
+TEST_F(Migration, PartitionsThatARecreatedTopicLacksAreNotAssigned) {
+  Start(true);
+  Settle();
+  c.topics.Remove("t");
+  c.topics.Set("t", 2);
+  Turn(Start(false));
+  const auto group = c.Ask<ConsumerGroupDescribeReply>(ConsumerGroupDescribe{{"g"}}).groups[0];
+  const auto classic = std::ranges::find_if(group.members, [](const auto& member) { return member.classic; });
+  EXPECT_EQ(classic->assignment.at(0).partitions, (std::vector<int32_t>{0, 1}));
+}
+
+TEST_F(Migration, AStaticMemberThatReplacesOneOfTheFirstRebalanceGetsAnEpoch) {
+  c.topics.Remove("t");
+  c.Send(StaticJoinOf("i"));
+  ConsumerGroupHeartbeat join = ConsumerJoin("a");
+  join.instance = "i";
+  EXPECT_GT(c.Ask<ConsumerGroupHeartbeatReply>(join).epoch, kJoiningEpoch);
+}
+
+TEST_F(Migration, AClassicMemberOfAConsumerGroupHearsOfNewPartitions) {
+  Start(true);
+  Start(false);
+  Settle();
+  c.topics.Set("t", 8);
+  EXPECT_EQ(Beat(c, {clients_[0].id, clients_[0].generation}), GroupError::kRebalanceInProgress);
+}
+
+TEST_F(Migration, AJoinOfAFormerMemberDoesNotConvertAnEmptyGroup) {
+  Turn(Start(false));
+  Stop(0);
+  EXPECT_EQ(c.Ask<JoinGroupReply>(JoinOf("former")).error, GroupError::kUnknownMemberId);
+  EXPECT_EQ(TypeOf(), "consumer");
 }
 
 TEST_F(Migration, ClassicMembersNeedAProtocolInCommon) {
