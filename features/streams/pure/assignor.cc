@@ -25,7 +25,8 @@ class Assignor {
   }
 
   std::map<std::string, Tasks> Run() && {
-    AssignActiveTasks();
+    AssignActiveTasks(/*stateful=*/true);
+    AssignActiveTasks(/*stateful=*/false);
     AssignStandbyTasks();
     std::map<std::string, Tasks> targets;
     for (size_t member = 0; member < assigned_.size(); ++member)
@@ -97,14 +98,26 @@ class Assignor {
   }
 
   // Every member gets the base number of tasks. The remainder is shared among the processes by their sizes.
+  void SetQuota(size_t tasks) {
+    base_ = tasks / assigned_.size();
+    remainder_ = tasks % assigned_.size();
+    extra_tasks_ = 0;
+    for (Process& process : processes_) {
+      process.extra_tasks = static_cast<size_t>(
+          std::ranges::count_if(process.members, [this](const auto& member) { return member.first > base_; }));
+      extra_tasks_ += process.extra_tasks;
+    }
+  }
+
+  size_t ExtraTasksFor(const Process& process) const {
+    return DivideRoundingUp(remainder_ * process.members.size(), assigned_.size());
+  }
+
   bool TryToGiveActive(Placement& placement, size_t member) {
-    const size_t base = placements_.size() / assigned_.size();
-    const size_t remainder = placements_.size() % assigned_.size();
-    if (!placement.holders.empty() || CountOf(member) > base) return false;
-    if (CountOf(member) == base) {
+    if (!placement.holders.empty() || CountOf(member) > base_) return false;
+    if (CountOf(member) == base_) {
       Process& process = processes_[process_of_[member]];
-      const size_t share = DivideRoundingUp(remainder * process.members.size(), assigned_.size());
-      if (extra_tasks_ == remainder || process.extra_tasks == share) return false;
+      if (extra_tasks_ == remainder_ || process.extra_tasks == ExtraTasksFor(process)) return false;
       ++extra_tasks_;
       ++process.extra_tasks;
     }
@@ -112,11 +125,44 @@ class Assignor {
     return true;
   }
 
-  void AssignActiveTasks() {
-    // In the order of partitions, a member that loses tasks keeps some of each subtopology.
-    std::vector<Placement*> by_partition;
-    for (Placement& placement : placements_) by_partition.push_back(&placement);
+  // Finds the tasks that an owner can spare and whose state is on a process with room, as after that one's restart.
+  std::set<const Placement*> FindWantedElsewhere(const std::vector<Placement*>& placements) const {
+    std::vector<size_t> owned(assigned_.size());
+    std::vector<size_t> expected(processes_.size());
+    for (const Placement* const placement : placements) {
+      if (placement->previous_owner) ++owned[*placement->previous_owner];
+      if (!placement->with_state.empty()) ++expected[process_of_[placement->with_state.front()]];
+    }
+    const auto has_room = [&](size_t process) {
+      return expected[process] < base_ * processes_[process].members.size() + ExtraTasksFor(processes_[process]);
+    };
+    std::set<const Placement*> wanted;
+    for (const Placement* const placement : placements) {
+      const std::optional<size_t> owner = placement->previous_owner;
+      if (!owner || owned[*owner] <= base_) continue;
+      const auto taker = std::ranges::find_if(placement->with_state, [&](size_t member) {
+        return process_of_[member] != process_of_[*owner] && has_room(process_of_[member]);
+      });
+      if (taker == placement->with_state.end()) continue;
+      --owned[*owner];
+      ++expected[process_of_[*taker]];
+      wanted.insert(placement);
+    }
+    return wanted;
+  }
+
+  // The stateful tasks come first, with a quota of their own. The others then even out the totals.
+  void AssignActiveTasks(bool stateful) {
+    std::vector<Placement*> placements;
+    for (Placement& placement : placements_) {
+      if (placement.stateful == stateful) placements.push_back(&placement);
+    }
+    SetQuota(stateful ? placements.size() : placements_.size());
+    // A member that loses tasks loses the last ones. In the order of partitions, it keeps some of each subtopology.
+    std::vector<Placement*> by_partition = placements;
     std::ranges::stable_sort(by_partition, {}, [](const Placement* placement) { return placement->task.partition; });
+    const std::set<const Placement*> wanted = FindWantedElsewhere(by_partition);
+    std::ranges::stable_partition(by_partition, [&wanted](const Placement* one) { return !wanted.contains(one); });
     for (Placement* const placement : by_partition) {
       if (placement->previous_owner) TryToGiveActive(*placement, *placement->previous_owner);
     }
@@ -125,10 +171,10 @@ class Assignor {
         if (!TryToGiveActive(*placement, member)) TryToGiveActive(*placement, LeastLoadedIn(process_of_[member]));
       }
     }
-    for (Placement& placement : placements_) {
-      if (!placement.holders.empty()) continue;
+    for (Placement* const placement : placements) {
+      if (!placement->holders.empty()) continue;
       auto next = by_load_.begin();
-      while (!TryToGiveActive(placement, LeastLoadedIn(next->second))) ++next;
+      while (!TryToGiveActive(*placement, LeastLoadedIn(next->second))) ++next;
     }
   }
 
@@ -183,6 +229,8 @@ class Assignor {
   std::vector<Process> processes_;
   std::set<std::pair<double, size_t>> by_load_;  // the processes
   std::vector<Placement> placements_;            // in the order of tasks, so that each subtopology is spread
+  size_t base_ = 0;
+  size_t remainder_ = 0;
   size_t extra_tasks_ = 0;
 };
 

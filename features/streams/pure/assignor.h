@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The sticky assignor. The numbers of active tasks of any two members differ by at most one, and a process has at most
-// its share by members, rounded up. Within these bounds a task stays with its member, or else goes to a process that
-// has its state. A process never holds a task twice.
+// its share by members, rounded up. The same holds for the stateful ones alone. Within these bounds a task stays with
+// its member, or else goes to a process that has its state. A process never holds a task twice.
 #pragma once
 
 #include <cstdint>

@@ -41,14 +41,18 @@ void ExpectCompleteAndBalanced(const Instances& all) {
   TaskSet active;
   std::set<std::string> processes;
   std::set<size_t> counts;
+  std::set<std::ptrdiff_t> stateful_counts;
   for (const auto& [id, tasks] : all.targets) {
     const std::string& process = *processes.insert(all.members.at(id).process).first;
     counts.insert(tasks.active.size());
+    stateful_counts.insert(
+        std::ranges::count_if(tasks.active, [&](const Task& task) { return all.parts.at(task.subtopology).stateful; }));
     for (const Task& task : tasks.active) EXPECT_TRUE(active.insert(task).second);
     for (const Task& task : tasks.active) holders[task].push_back(process);
     for (const Task& task : tasks.standby) holders[task].push_back(process);
   }
   EXPECT_LE(*counts.rbegin() - *counts.begin(), 1u);
+  EXPECT_LE(*stateful_counts.rbegin() - *stateful_counts.begin(), 1);
   for (const auto& [id, part] : all.parts) {
     const size_t copies = part.stateful ? std::min(1 + static_cast<size_t>(all.standby_replicas), processes.size()) : 1;
     for (Task task{id, 0}; task.partition < part.tasks; ++task.partition) {
@@ -102,6 +106,23 @@ TEST(StreamsAssignorTest, AfterARestartTasksGoToTheMostRecentState) {
   all.offsets = {{"a", {{{"0", 0}, 5}, {{"0", 1}, 90}}}, {"b", {{{"0", 0}, 80}}}};
   all.Assign();
   EXPECT_EQ(all.targets["b"].active, (TaskSet{{"0", 0}}));
+}
+
+TEST(StreamsAssignorTest, AnInstanceThatReturnsGetsTheTasksWhoseStateItHas) {
+  for (const std::string away : {"a", "b", "c"}) {
+    Instances all;
+    all.parts = {{"0", {9, true}}, {"1", {4}}};
+    for (const char* const id : {"a", "b", "c"}) all.Add(id, id);
+    all.Assign();
+    TaskSet stateful = all.targets[away].active;
+    std::erase_if(stateful, [](const Task& task) { return task.subtopology != "0"; });
+    all.members.erase(away);
+    all.Assign();
+    all.Add(away, away);
+    for (const Task& task : stateful) all.offsets[away][task] = 100;
+    all.Assign();
+    EXPECT_TRUE(std::ranges::includes(all.targets[away].active, stateful)) << away;
+  }
 }
 
 TEST(StreamsAssignorTest, StandbyTasksTakeOverFromALostMember) {
