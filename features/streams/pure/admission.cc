@@ -67,7 +67,7 @@ std::optional<Refusal> CheckTopology(const HeartbeatRequest& request, const Stre
   if (!request.topology) return std::nullopt;
   const Topology& topology = *request.topology;
   if (!SetsTopology(request, group)) {
-    if (topology == *group.topology() || topology.epoch < group.topology()->epoch) return std::nullopt;
+    if (AreEquivalent(topology, *group.topology()) || topology.epoch < group.topology()->epoch) return std::nullopt;
     return Refusal{kInvalidRequest,
                    "the topology differs from that of the group's members; stop them before changing it"};
   }
@@ -158,13 +158,16 @@ std::optional<Refusal> Admit(const Heartbeat& heartbeat, groups::Group* group, c
 }
 
 bool SetsTopology(const HeartbeatRequest& request, const StreamsGroup& group) {
-  return request.topology && (!group.topology() || (!group.HasMembers() && request.topology != group.topology()));
+  if (!request.topology) return false;
+  return !group.topology() || (!group.HasMembers() && !AreEquivalent(*request.topology, *group.topology()));
 }
 
 Member UpdatedMember(const Heartbeat& heartbeat, const StreamsGroup& group) {
   const HeartbeatRequest& request = heartbeat.request;
   const auto old = group.members().find(PredecessorOf(request, group));
   Member member = old != group.members().end() ? old->second : Member();
+  // A join says everything, and a static member may have restarted with other settings.
+  if (Joins(request)) member = {.instance = member.instance};
   member.client_id = heartbeat.client.id;
   member.client_host = heartbeat.client.host;
   if (request.instance_id) member.instance = request.instance_id;
@@ -172,7 +175,7 @@ Member UpdatedMember(const Heartbeat& heartbeat, const StreamsGroup& group) {
   if (request.rebalance_timeout_ms >= 0) member.rebalance_timeout = groups::Milliseconds(request.rebalance_timeout_ms);
   if (request.topology) member.topology_epoch = request.topology->epoch;
   if (request.process_id) member.process = *request.process_id;
-  if (request.user_endpoint || Joins(request)) member.endpoint = request.user_endpoint;
+  if (request.user_endpoint) member.endpoint = request.user_endpoint;
   if (request.client_tags) {
     member.tags.clear();
     for (const auto& [key, value] : *request.client_tags) member.tags[key] = value;

@@ -44,6 +44,13 @@ Response::Assignment DescribeTasks(const Tasks& tasks) {
   return {ToIds<Response::TaskIds>(tasks.active), ToIds<Response::TaskIds>(tasks.standby), {}};
 }
 
+// A member holds a task until it reports its revocation.
+Tasks HeldTasks(CurrentAssignment current) {
+  current.assigned.active.merge(current.revoking.active);
+  current.assigned.standby.merge(current.revoking.standby);
+  return current.assigned;
+}
+
 std::vector<Response::TaskOffset> DescribeOffsets(const TaskOffsets& offsets) {
   std::vector<Response::TaskOffset> described;
   for (const auto& [task, offset] : offsets) described.push_back({task.subtopology, task.partition, offset});
@@ -63,7 +70,7 @@ Response::Member DescribeMember(const StreamsGroup& group, const std::string& id
   described.process_id = member.process;
   described.task_offsets = DescribeOffsets(session.offsets);
   described.task_end_offsets = DescribeOffsets(session.end_offsets);
-  described.assignment = DescribeTasks(group.CurrentOf(id).assigned);
+  described.assignment = DescribeTasks(HeldTasks(group.CurrentOf(id)));
   described.target_assignment = DescribeTasks(group.TargetOf(id));
   if (member.endpoint) described.user_endpoint = Response::Endpoint{member.endpoint->host, member.endpoint->port};
   for (const auto& [key, value] : member.tags) described.client_tags.push_back({key, value});

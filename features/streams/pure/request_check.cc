@@ -30,6 +30,7 @@ const char* MistakeOfJoin(const HeartbeatRequest& request) {
   if (!is_empty(request.active_tasks) || !is_empty(request.standby_tasks) || !is_empty(request.warmup_tasks))
     return "a joining member must send empty lists of tasks";
   if (!request.topology) return "a joining member must send its topology";
+  if (request.topology->epoch < 0) return "the topology epoch is negative";
   if (std::ranges::any_of(request.topology->subtopologies, has_pattern))
     return "streams groups do not support source topics that are given by a pattern; use group.protocol=classic";
   return nullptr;

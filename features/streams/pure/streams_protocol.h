@@ -20,7 +20,8 @@ class StreamsProtocol final : public groups::GroupType {
   StreamsProtocol(groups::Core& core, const groups::Topics& topics, Duration first_session_timeout)
       : core_(core), topics_(topics), first_session_timeout_(first_session_timeout) {}
 
-  // `first_session_timeout` applies until a member's first heartbeat to a new coordinator, unless the group has its own.
+  // `first_session_timeout` applies until a member's first heartbeat to a new coordinator, unless the group has its
+  // own.
   static groups::MakeGroupType Maker(Duration first_session_timeout);
 
   std::string_view name() const override { return kStreamsType; }

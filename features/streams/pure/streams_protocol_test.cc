@@ -316,6 +316,7 @@ std::vector<BadJoin> BadJoins() {
       {"rebalance timeout", kInvalidRequest, [](auto& r, auto&) { r.rebalance_timeout_ms = -1; }},
       {"empty lists", kInvalidRequest, [](auto& r, auto&) { r.warmup_tasks.reset(); }},
       {"its topology", kInvalidRequest, [](auto& r, auto&) { r.topology.reset(); }},
+      {"epoch is negative", kInvalidRequest, [](auto& r, auto&) { r.topology->epoch = -1; }},
       {"only a joining", kInvalidRequest, [](auto& r, auto&) { r.member_epoch = 1; }},
       {"pattern", kInvalidRequest, [](auto&, auto& part) { part.source_topic_regex = {"a.*"}; }},
       {"reads no topic", kStreamsInvalidTopology, [](auto&, auto& part) { part.source_topics.clear(); }},
@@ -342,6 +343,30 @@ TEST_F(StreamsTest, ABadJoinNamesItsCauseAndLeavesNoGroup) {
     EXPECT_THAT(response.error_message.value_or(""), HasSubstr(bad.cause));
     EXPECT_EQ(c.coordinator().group_count(), 0u) << bad.cause;
   }
+}
+
+TEST_F(StreamsTest, TheOrderOfCopartitionGroupsAndTheirTopicsDoesNotMatter) {
+  for (const char* const name : {"x", "y", "z"}) c.topics.Set(name, 4);
+  a.topology = b.topology = {0, {Reading("0", {"in", "x", "y", "z"})}};
+  a.topology.subtopologies[0].copartition_groups = {{{0, 1}, {}, {}}, {{2, 3}, {}, {}}};
+  b.topology.subtopologies[0].copartition_groups = {{{3, 2}, {}, {}}, {{1, 0}, {}, {}}};
+  Beat(a);
+  EXPECT_EQ(ErrorOf(Beat(b)), kNone);
+}
+
+TEST_F(StreamsTest, ATaskThatIsBeingRevokedIsDescribedWithItsOwner) {
+  Settle(a);
+  Beat(b);
+  Beat(a);
+  EXPECT_EQ(Described().members.at(0).assignment.active_tasks.at(0).partitions.size(), 4u);
+}
+
+TEST_F(StreamsTest, AMemberThatJoinsAgainWithoutARackHasNone) {
+  HeartbeatRequest join = a.Request();
+  join.rack_id = "east";
+  Send(join);
+  Send(a.Request());
+  EXPECT_FALSE(Described().members.at(0).rack_id);
 }
 
 TEST_F(StreamsTest, AJoinMustFitTheGroup) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <tuple>
 #include <utility>
 
 namespace chronik::streams {
@@ -45,6 +46,18 @@ std::optional<std::string> FindDefectOf(const Subtopology& subtopology, const st
   return std::nullopt;
 }
 
+Topology WithSortedCopartitionGroups(Topology topology) {
+  for (Subtopology& subtopology : topology.subtopologies) {
+    for (auto& group : subtopology.copartition_groups) {
+      std::ranges::sort(group.source_topics);
+      std::ranges::sort(group.repartition_source_topics);
+    }
+    std::ranges::sort(subtopology.copartition_groups, {},
+                      [](const auto& group) { return std::tie(group.source_topics, group.repartition_source_topics); });
+  }
+  return topology;
+}
+
 }  // namespace
 
 std::vector<std::string> InputsOf(const Subtopology& subtopology) {
@@ -76,6 +89,10 @@ size_t BytesOf(const Topology& topology) {
     bytes += InputsOf(subtopology).size() * subtopology.subtopology_id.size();  // the index of readers
   }
   return bytes;
+}
+
+bool AreEquivalent(const Topology& one, const Topology& other) {
+  return WithSortedCopartitionGroups(one) == WithSortedCopartitionGroups(other);
 }
 
 std::optional<std::string> FindDefect(const Topology& topology) {

@@ -23,6 +23,9 @@ std::set<std::string> TopicsOf(const Topology& topology);
 // The memory that a group needs for it, with its layout.
 size_t BytesOf(const Topology& topology);
 
+// Whether they differ at most in the order of copartition groups and their topics, which a client takes from hash sets.
+bool AreEquivalent(const Topology& one, const Topology& other);
+
 // The reason why no set of topics could satisfy the topology, if there is one.
 std::optional<std::string> FindDefect(const Topology& topology);
 
