@@ -23,7 +23,7 @@ def rows(text):
 
 
 def is_explained(effect):
-    if re.fullmatch(r"None: `\w+`(, `\w+`)*", effect):
+    if re.fullmatch(r"(None|Better): `\w+`(, `\w+`)*", effect):
         return set(re.findall(r"`(\w+)`", effect)) <= catalog.load().keys()
     return re.fullmatch(r"Raft: \w.+\.", effect) is not None
 
@@ -34,6 +34,11 @@ class Rows(unittest.TestCase):
             found = dict(rows((ROOT / page).read_text()))
             self.assertTrue(found, f"{page} has no table of differences")
             self.assertEqual({area: effect for area, effect in found.items() if not is_explained(effect)}, {}, page)
+
+    def test_every_story_with_two_outcomes_is_listed(self):
+        effects = " ".join(effect for _, effect in rows((ROOT / PAGES[0]).read_text()) if effect.startswith("Better"))
+        better = {name for name, each in catalog.load().items() if each.tell.__module__ == "better_stories"}
+        self.assertEqual(set(re.findall(r"`(\w+)`", effects)), better)
 
     def test_a_missing_effect_an_unknown_story_and_a_workaround_are_noticed(self):
         table = "| area | effect |\n|---|---|\n| a | None: `replay` |\n| b | None: `unwritten` |\n| c | Accepts it. |\n"

@@ -29,6 +29,12 @@ class Stage:
         self.outcome[name] = value
         return value
 
+    def differs(self, name, value, kafka, chronik):
+        """Requires of each broker its own value. docs/compatibility.md lists the difference."""
+        expected = chronik if self.of_kafka else kafka
+        assert value == expected, f"'{name}' is {value!r}, not {expected!r}"
+        self.note(name, f"{kafka!r} on Kafka, {chronik!r} on chronik")
+
     def draw(self, name, *choices):
         return self.note(name, self.random.choice(choices))
 
