@@ -9,6 +9,7 @@
 
 #include "kernel/base/mutation.h"
 #include "kernel/base/printable.h"
+#include "kernel/base/shell_word.h"
 #include "kernel/health/conditions.h"
 
 namespace chronik::admin {
@@ -338,7 +339,7 @@ std::vector<Reason> Warnings(const ClusterReport& cluster, const std::vector<Par
     out.push_back(Of("few_replicas",
                      "its replication factor is " + std::to_string(p.replicas.size()) +
                          ", and the cluster's default is " + std::to_string(wanted) +
-                         "; run `chronikctl topic add-replicas " + p.topic + "`",
+                         "; run `chronikctl topic add-replicas " + ShellOperand(p.topic) + "`",
                      p.topic));
   }
   return out;

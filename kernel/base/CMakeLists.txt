@@ -6,7 +6,8 @@ chronik_library(chronik_base
           printable.cc record_wire.cc regular_expression.cc result.cc wire.cc
   PUBLIC chronik_interfaces
   PRIVATE isal PkgConfig::RE2)
-chronik_test(base_test SOURCES async_test.cc base_test.cc block_pool_test.cc logger_levels_test.cc printable_test.cc scan_test.cc LIBS chronik_base)
+chronik_test(base_test SOURCES async_test.cc base_test.cc block_pool_test.cc logger_levels_test.cc printable_test.cc scan_test.cc
+  shell_word_test.cc LIBS chronik_base)
 
 set(commit ${CMAKE_CURRENT_BINARY_DIR}/generated/commit.cc)
 add_custom_target(chronik_commit BYPRODUCTS ${commit} COMMENT "Reading the commit" VERBATIM

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "kernel/base/log.h"
+#include "kernel/base/shell_word.h"
 #include "kernel/host/plugin_services.h"
 
 namespace chronik::host {
@@ -117,7 +118,7 @@ Status MakePrivateDirectory(const fs::path& directory) {
   if (errno != EACCES) return failed({errno, std::generic_category()});
   return Error{ErrorCode::kConfig, "data directory " + directory.string() + " belongs to user " +
                                        std::to_string(found.st_uid) + "; run: chown -R " + std::to_string(::geteuid()) +
-                                       " " + directory.parent_path().string()};
+                                       " " + ShellOperand(directory.parent_path().string())};
 }
 
 PluginInstance::PluginInstance(std::unique_ptr<HostSide> host) : host_(std::move(host)) {}

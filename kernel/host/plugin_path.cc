@@ -13,6 +13,8 @@
 #include <numeric>
 #include <optional>
 
+#include "kernel/base/shell_word.h"
+
 namespace chronik::host {
 namespace {
 
@@ -53,7 +55,7 @@ Status CheckOwnerAndMode(const fs::path& path, bool sticky_is_safe) {
       (st.st_mode & S_IWOTH) != 0 || ((st.st_mode & S_IWGRP) != 0 && !IsPrivateGroupOfThisUser(st.st_gid));
   if (writable_by_others && !(sticky_is_safe && (st.st_mode & S_ISVTX) != 0)) {
     return Refuse(path.string() + " is writable by group or others, who could swap plugins; run: chmod go-w " +
-                  path.string());
+                  ShellOperand(path.string()));
   }
   return {};
 }

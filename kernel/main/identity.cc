@@ -14,6 +14,7 @@
 #include <string>
 #include <system_error>
 #include "kernel/base/log.h"
+#include "kernel/base/shell_word.h"
 #include "kernel/base/start_errors.h"
 #include "kernel/main/file_id.h"
 #include "kernel/main/missing_mount.h"
@@ -153,7 +154,8 @@ Result<Identity> ReadIdentity(const fs::path& data_dir) {
   text << in.rdbuf();
   if (!in && errno == EACCES) {
     return Error{ErrorCode::kConfig, path.string() + " belongs to another user; run: chown -R " +
-                                         std::to_string(::geteuid()) + " " + fs::absolute(data_dir).string()};
+                                         std::to_string(::geteuid()) + " " +
+                                         ShellWord(fs::absolute(data_dir).string())};
   }
   if (!in) return Failed(path, "cannot be read");
   const std::optional<std::string> corrected = WithoutFlippedBit(text.str());

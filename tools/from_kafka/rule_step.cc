@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "kernel/base/shell_word.h"
 #include "kernel/config/text.h"
 #include "tools/from_kafka/draft.h"
 #include "tools/from_kafka/rules.h"
@@ -68,7 +69,7 @@ void ApplyFixed(Draft& draft, const Rule& rule, const Setting& setting) {
   }
   std::string text = Quoted(setting.value) + " is not applied: the value is " + std::string(rule.detail);
   if (rule.kind == RuleKind::kDynamic)
-    text += " until `chronikctl broker config set " + setting.name + '=' + Printable(setting.value) + '`';
+    text += " until `chronikctl broker config set " + ShellWord(setting.name + '=' + setting.value) + '`';
   draft.Note(Outcome::kDiffers, &setting, text);
 }
 

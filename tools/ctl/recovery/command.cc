@@ -7,6 +7,7 @@
 #include <set>
 #include <string_view>
 
+#include "kernel/base/shell_word.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/recovery/plan.h"
 #include "tools/ctl/recovery/surveyor.h"
@@ -24,11 +25,7 @@ struct RecoveryOptions {
   bool accept_loss = false;
 };
 
-std::string QuotedPath(const std::string& path) {
-  std::string out = "'";
-  for (const char c : std::filesystem::absolute(path).string()) out += c == '\'' ? "'\\''" : std::string(1, c);
-  return out + "'";
-}
+std::string QuotedPath(const std::string& path) { return ShellWord(std::filesystem::absolute(path).string()); }
 
 // The options that have named this machine's broker, for the commands that run here.
 std::string LocalOptions(const Line& line) {

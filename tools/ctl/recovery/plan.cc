@@ -6,6 +6,8 @@
 #include <map>
 #include <tuple>
 
+#include "kernel/base/shell_word.h"
+
 namespace chronik::ctl::recovery {
 namespace {
 
@@ -21,7 +23,7 @@ std::string NodeName(int32_t node) { return "node " + std::to_string(node); }
 std::string PartitionName(const std::string& topic, int32_t index) { return topic + "-" + std::to_string(index); }
 
 std::string PartitionOptions(const std::string& topic, int32_t index) {
-  return "--topic=" + topic + " --partition " + std::to_string(index);
+  return "--topic=" + ShellWord(topic) + " --partition " + std::to_string(index);
 }
 
 // The faults that only a repair of the machine ends, and that lose nothing meanwhile.
@@ -98,13 +100,14 @@ Plan ReplaceStores(const std::vector<OfflineStore>& stores) {
       continue;
     }
     plan.notes.push_back(name + ". If its own disk still exists, mount that and restart the node instead.");
-    Step step{store.node, "Replace store '" + store.name + "'", {"chronikctl store replace " + store.name}};
+    Step step{store.node, "Replace store '" + store.name + "'", {}};
     if (is_foreign) {
       step.loss = "its logs are deleted where a majority has the partition, and set aside elsewhere";
     } else if (store.is_needed) {
       step.loss = "records that only this store had";
     }
-    if (!step.loss.empty()) step.commands.front() += " --accept-loss";
+    const std::string flag = step.loss.empty() ? "" : "--accept-loss ";
+    step.commands = {"chronikctl store replace " + flag + ShellOperand(store.name)};
     plan.steps.push_back(std::move(step));
   }
   return plan;
@@ -176,7 +179,7 @@ void RecoverTopic(const std::vector<const OfflinePartition*>& partitions, int32_
     const std::string& topic = partitions.front()->topic;
     steps = {{steps.front().node,
               "Continue " + std::to_string(partitions.size()) + " partitions of " + topic + " from this node's copies",
-              {"chronikctl partitions recover --topic=" + topic + " --accept-loss"},
+              {"chronikctl partitions recover --topic=" + ShellWord(topic) + " --accept-loss"},
               std::string("in each, the records from its END on, if the lost replicas had any, ") + kOtherPlaces}};
   }
   plan.steps.insert(plan.steps.end(), steps.begin(), steps.end());
@@ -193,24 +196,25 @@ Plan RecoverPartitions(const Survey& survey) {
 
 // Only an empty partition is filled without asking, because any other may have the same records already.
 Plan RefillPartitions(const std::vector<SetAsideLog>& logs) {
+  constexpr size_t kFileStemMax = 200;  // a topic's name can be almost as long as a file's
   Plan plan;
   std::set<std::string> filled;
   for (const SetAsideLog& log : logs) {
     const std::string name = PartitionName(log.topic, log.index);
-    const std::string dump = "chronikctl --format json log dump --set-aside-in " + log.store + " " +
+    const std::string dump = "chronikctl --format json log dump --set-aside-in " + ShellWord(log.store) + " " +
                              PartitionOptions(log.topic, log.index) + " --records";
     if (!log.partition_is_empty || !filled.insert(name).second) {
       plan.notes.push_back("Store '" + log.store + "' of " + NodeName(log.node) + " has set aside a log of " + name +
                            ". If records are missing, read it on the stopped node: " + dump);
       continue;
     }
-    const std::string file = "./" + name + ".json";
-    plan.steps.push_back(
-        {log.node,
-         "Fill " + name + " from the log that store '" + log.store + "' has set aside",
-         {"systemctl stop chronik", dump + " > " + file, "systemctl start chronik",
-          "chronikctl produce --partition " + std::to_string(log.index) + " --json -- " + log.topic + " < " + file},
-         "the records get new offsets"});
+    const std::string file = ShellWord("./" + name.substr(0, kFileStemMax) + ".json");
+    plan.steps.push_back({log.node,
+                          "Fill " + name + " from the log that store '" + log.store + "' has set aside",
+                          {"systemctl stop chronik", dump + " > " + file, "systemctl start chronik",
+                           "chronikctl produce --partition " + std::to_string(log.index) + " --json -- " +
+                               ShellWord(log.topic) + " < " + file},
+                          "the records get new offsets"});
   }
   return plan;
 }

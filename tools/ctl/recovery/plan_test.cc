@@ -99,7 +99,7 @@ TEST(RecoveryPlan, AStretchedClusterFailsOver) {
 TEST(RecoveryPlan, AStoreIsReplacedOnlyIfItsRecordsAreGone) {
   EXPECT_TRUE(FirstCommands({.stores = {{1, "a", "hung", true}}}).empty());
   EXPECT_EQ(FirstCommands({.stores = {{1, "a", "empty", false}, {2, "a", "empty", true}}}),
-            (std::vector<std::string>{"1 chronikctl store replace a", "2 chronikctl store replace a --accept-loss"}));
+            (std::vector<std::string>{"1 chronikctl store replace a", "2 chronikctl store replace --accept-loss a"}));
 }
 
 TEST(RecoveryPlan, OnlyAnEmptyPartitionIsFilledAndOnlyOnce) {

@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "kernel/base/printable.h"
+#include "kernel/base/shell_word.h"
 #include "kernel/config/node_value.h"
 #include "kernel/config/text.h"
 #include "kernel/security/crypto.h"
@@ -102,6 +103,9 @@ std::vector<PrivateFile> ProfileFiles(const std::filesystem::path& path, const s
                                       const ClusterFolder& folder, const std::string& user,
                                       const std::string& password) {
   const auto authority = std::filesystem::path(path).replace_extension(".ca.pem");
+  // librdkafka reads the rest of the line as it is, and has no escapes.
+  if (authority.string().find_first_of("\r\n") != std::string::npos)
+    throw Failure(kUsage, "a profile cannot name a path with a line end: " + Printable(authority.string()));
   std::string servers;
   for (const config::Peer& node : nodes) servers += (servers.empty() ? "" : ",") + node.address.ToString();
   std::string text = "bootstrap.servers=" + servers + "\nsecurity.protocol=SASL_SSL\n";
@@ -144,7 +148,7 @@ int InitCluster(const Globals& globals, const InitOptions& options) {
     text += "  " + InstallCommand(node, files.back().path) + "\n";
   }
   WritePrivateFiles(files);
-  return PrintOutcome(globals, out, text + "  chronikctl --profile " + profile + " cluster check --wait");
+  return PrintOutcome(globals, out, text + "  chronikctl --profile " + ShellWord(profile) + " cluster check --wait");
 }
 
 }  // namespace

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/setup/installer.h"
 
-#include <algorithm>
-#include <cctype>
 #include <string_view>
 
-#include "kernel/base/printable.h"
+#include "kernel/base/shell_word.h"
 
 namespace chronik::ctl {
 namespace {
@@ -100,11 +98,7 @@ std::string HereDocument(const std::string& command, const std::string& text) {
 }  // namespace
 
 std::string InstallCommand(const config::Peer& node, const std::string& script) {
-  const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || std::string_view("/._-").contains(c); };
-  std::string quoted = "'";
-  for (const char c : script) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return "ssh root@" + node.address.host + " sh < " +
-         Printable(std::ranges::all_of(script, is_plain) ? script : quoted + "'");
+  return "ssh " + ShellWord("root@" + node.address.host) + " sh < " + ShellWord(script);
 }
 
 std::string InstallerScript(const config::Peer& node, const NodeFiles& files) {
