@@ -10,7 +10,7 @@ import unittest
 import confluent_kafka
 
 from chronik_process import deadline_for, wait_until
-from cluster_nodes import Cluster, ClusterTest, SteadyCluster, await_healthy
+from cluster_nodes import Cluster, ClusterTest, SteadyCluster, await_healthy, ctl
 from differential.wire import Connection
 from single_requests import create, new_topic
 
@@ -65,8 +65,10 @@ class Raised(TwoReplicasTest):
 
         self.assertEqual(self.create(new_topic("single", replicas=1)), 1)
         for _ in range(2):
-            self.run_ctl(self.node, "topic", "add-replicas", "single", "--replication-factor", 2, "--wait")
+            said = self.run_ctl(self.node, "topic", "add-replicas", "single", "--replication-factor", 2, "--wait")
+            self.assertEqual(said, "the replication factor of topic single is 3\n")
             self.await_three_replicas("single")
+        self.assertIn("has 3 replicas", ctl(self.node, "topic", "add-replicas", "single", "--replication-factor", 1).stderr)
 
         self.assertIn("with 3 replicas", self.run_ctl(self.node, "topic", "create", "typed", "--replication-factor", 2))
 

@@ -95,18 +95,43 @@ int BalanceUnpin(const Globals& globals, const BalanceOptions& options) {
                       "the balancer may move these partitions");
 }
 
+Json::Value PartitionsOfTopic(const Globals& globals, const std::string& topic) {
+  return GetAdmin(globals, "/v1/partitions?topic=" + Escape(topic))["partitions"];
+}
+
+// The least of its partitions, because a moving one has more.
+int ReplicationFactorOf(const Globals& globals, const std::string& topic) {
+  int least = INT32_MAX;
+  for (const Json::Value& partition : PartitionsOfTopic(globals, topic))
+    least = std::min(least, static_cast<int>(partition["replicas"].size()));
+  return least;
+}
+
 int TopicAddReplicas(const Globals& globals, const BalanceOptions& options) {
   const std::string factor = std::to_string(options.replication_factor);
+  if (options.replication_factor != 0) {
+    // The cluster may have answered an earlier request for two replicas with three.
+    const int most = options.replication_factor == 2 ? 3 : options.replication_factor;
+    if (const int current = ReplicationFactorOf(globals, options.topic); current > most) {
+      throw Failure(kFailed, "topic '" + options.topic + "' has " + std::to_string(current) + " replicas, more than " +
+                                 factor + "; `partitions move` removes replicas");
+    }
+  }
   const Json::Value answer =
       PostAdmin(globals, "/v1/topics/" + Escape(options.topic) + "/add-replicas",
                 options.replication_factor == 0 ? "" : R"({"replication_factor":)" + factor + "}");
-  if (!options.waiting.wait) return PrintOutcome(globals, answer, "the replicas are being added");
-  AwaitNone(options.waiting, "partitions that are being copied", [&] {
-    const Json::Value partitions = GetAdmin(globals, "/v1/partitions?topic=" + Escape(options.topic))["partitions"];
+  const auto count_moving = [&] {
+    const Json::Value partitions = PartitionsOfTopic(globals, options.topic);
     return static_cast<size_t>(std::count_if(partitions.begin(), partitions.end(),
                                              [](const Json::Value& p) { return p.isMember("previous"); }));
-  });
-  return PrintOutcome(globals, answer, "the replicas are added");
+  };
+  if (options.waiting.wait) {
+    AwaitNone(options.waiting, "partitions that are being copied", count_moving);
+  } else if (count_moving() > 0) {
+    return PrintOutcome(globals, answer, "the replicas are being added");
+  }
+  const std::string replicas = std::to_string(ReplicationFactorOf(globals, options.topic));
+  return PrintOutcome(globals, answer, "the replication factor of topic " + options.topic + " is " + replicas);
 }
 
 void AddBalanceGroup(CLI::App* app, const LinePtr& line) {
