@@ -142,7 +142,7 @@ void AddApply(CLI::App* app, const LinePtr& line) {
   apply->add_flag("--prune", options.prune,
                   "Deletes all that the file lacks within its prefixes, not only its own users and ACLs; spares what "
                   "others own or use");
-  apply->add_flag("--adopt", options.adopt, "Takes over the file's objects that another file owns");
+  apply->add_flag("--adopt", options.adopt, "Changes and takes over the file's objects that another file owns");
   apply->add_flag("--add-partitions", options.add_partitions, "Allows more partitions, which moves keys");
   apply->add_flag("--set-passwords", options.set_passwords,
                   "Sets all listed passwords, also equal ones and those of other owners");

@@ -36,11 +36,14 @@ void Plan::ForEach(const std::vector<Entry>& entries, const std::function<void(c
 }
 
 void Plan::Claim(const ManagedObject& object) {
+  const auto [holder, reason] = ownership_.Of(object.key);
+  // An ACL has nothing to change, and another owner's password changes only with --set-passwords.
+  if ((holder == Holder::kOtherFile || holder == Holder::kUnknown) && !metadata::IsOwnerOfAccess(object.key))
+    foreign_[object.label] = reason;
   // A file may name the topics and queues of others, so that a test has them.
   const bool holds_data =
       object.key.starts_with(metadata::kOwnedTopic) || object.key.starts_with(metadata::kOwnedGroup);
   if (scope_.Excludes(object.name) || (holds_data && !scope_.prefixes.empty() && !scope_.Covers(object.name))) return;
-  const auto [holder, reason] = ownership_.Of(object.key);
   if (holder == Holder::kUnknown) {
     Note(object.label + " is not taken over, because " + reason);
   } else if (holder == Holder::kOtherFile && !options_.adopt) {
@@ -171,6 +174,10 @@ void Plan::RequireAlterCluster(const std::string& object) {
 }
 
 void Plan::Add(Verb verb, const std::string& object, const std::string& detail, std::function<void()> run) {
+  if (verb == Verb::kChange && foreign_.contains(object) && !options_.adopt) {
+    throw Failure(kFailed, "the file would change " + object + " (" + detail + "), but " + foreign_.at(object) +
+                               "; remove that from the file, or add --adopt");
+  }
   steps_.push_back({verb, object, detail, std::move(run)});
 }
 

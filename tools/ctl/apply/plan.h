@@ -50,7 +50,7 @@ class Plan {
   bool Attempt(const std::function<void()>& part) { return faults_.Collect(part); }
   void ForEach(const std::vector<Entry>& entries, const std::function<void(const Entry&)>& plan_entry);
 
-  // Makes the file the owner of an object that it declares, unless another file is.
+  // Makes the file the owner of an object that it declares, unless another file is. Add then refuses to change it.
   void Claim(const ManagedObject& object);
   // Whether an object that the file lacks may be of concern to Prunes.
   bool Concerns(const ManagedObject& object);
@@ -109,6 +109,7 @@ class Plan {
   Ownership ownership_;
   std::string absent_section_;
   std::map<std::string, std::string> places_;          // by object
+  std::map<std::string, std::string> foreign_;         // by object: why the file must not change it
   std::map<std::string, std::string> principal_uses_;  // see UseOfPrincipal
   std::vector<Step> steps_;
   std::set<std::string> notes_;
