@@ -15,7 +15,7 @@ from secure_nodes import Authority
 
 CONFIG = '[admin]\nremote = "open"\n[groups]\noffsets_topic_partitions = 1\n'
 # Each of these goes on from the bootstrap server to an advertised address.
-FOLLOWERS = ["topic delete t", "topic create u", "topic add-partitions t --partitions 2", "topic config set t retention.ms=1",
+FOLLOWERS = ["topic delete t", "topic create u", "topic add-partitions t --partitions 2", "topic config set t retention.ms=1ms",
              "topic delete-records t --before end --execute", "topic describe t", "produce t", "consume t",
              "group reset-offsets g --topic t --to end --execute", "--broker 1 balance pause"]
 

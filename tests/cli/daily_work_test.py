@@ -42,7 +42,7 @@ class OneNode(CtlTest):
         for day in range(10):
             producer.produce("t", b"x", timestamp=1_577_836_800_000 + day * 86_400_000)  # from the first of January 2020
         producer.flush()
-        for how, offset in ((("--to", "latest"), 10), (("--shift-by", -3), 7), (("--to", 99), 10), (("--to", "2020-01-03"), 2),
+        for how, offset in ((("--to", "latest"), 10), (("--shift-by", -3), 7), (("--to", 10), 10), (("--to", "2020-01-03"), 2),
                             (("--to", "2020-01-04T01:00:00+02:00"), 3), (("--to", "2021-01-01T00:00:00Z"), 10),
                             (("--shift-by", -99), 0), (("--to", 4), 4)):
             self.ok(*self.there, "group", "reset-offsets", "g", "--topic", "t", *how, "--execute")

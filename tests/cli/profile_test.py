@@ -49,7 +49,7 @@ class Profiles(CtlTest):
         self.file.with_name("login").write_text("security.protocol=plaintext")
         with mock.patch.dict(ENVIRONMENT, CHRONIKCTL_PROFILE="p"):
             self.refused("replaces CHRONIKCTL_PROFILE", "--client-config", self.file.with_name("login"))
-        self.ok("--profile", "p", "topic", "create", "t", "--config", "retention.ms=77")
+        self.ok("--profile", "p", "topic", "create", "t", "--config", "retention.ms=77ms")
         self.assertIn("77", self.ok("--profile", "p", "--data-dir", other.data_dir, "topic", "config", "get", "t").out)
 
     def warned(self, message, *options):

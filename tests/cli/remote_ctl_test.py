@@ -27,7 +27,7 @@ OTHERS = ["config show", "plugin list", "cluster upgrade finalize", "balance pau
           "support-bundle",
           "cluster maintenance end 1", "partitions transfer --topic t --partition 0 --to 1",
           "partitions move --topic t --replicas 1", "partitions elect --topic t", "topic create u", "topic describe u",
-          "topic add-partitions u --partitions 2", "topic config set u retention.ms=1", "topic config get u",
+          "topic add-partitions u --partitions 2", "topic config set u retention.ms=1ms", "topic config get u",
           "topic config delete u retention.ms", "topic delete u", "produce t", "consume t",
           "topic delete-records t --before end --execute", "group reset-offsets g --topic t --to latest --execute",
           "group config set g consumer.session.timeout.ms=50000", "group config get g",

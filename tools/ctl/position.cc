@@ -25,10 +25,20 @@ std::optional<int64_t> NaturalNumber(std::string_view text) {
 // A time since 1970 below this is in seconds, as with date(1); in milliseconds it would be before 1974.
 constexpr int64_t kEpochSecondsMax = 100'000'000'000;
 
-// From 2011, when Kafka appeared, until a year from now.
-bool IsRecentEpochSeconds(int64_t number) {
-  const auto limit = std::chrono::system_clock::now().time_since_epoch() + std::chrono::years(1);
-  return number >= 1'293'840'000 && number <= limit / std::chrono::seconds(1);
+int64_t NowMs() { return std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1); }
+
+bool LooksLikeTime(int64_t offset) { return IsRecentEpochSeconds(offset) || IsRecentEpochSeconds(offset / 1000); }
+
+// A user whose clock does not show UTC may mean either time.
+void RefuseAmbiguousZone(const std::string& option, const std::string& where, int64_t milliseconds) {
+  const size_t time_of_day = where.find('T');
+  if (time_of_day == std::string::npos || where.find_first_of("Z+-", time_of_day) != std::string::npos) return;
+  const std::time_t seconds = milliseconds / 1000;
+  std::tm local{};
+  if (::localtime_r(&seconds, &local) == nullptr || local.tm_gmtoff == 0) return;
+  std::ostringstream zone;
+  zone << std::put_time(&local, "%z");
+  throw Failure(kUsage, option + " " + where + " has no zone; append Z for UTC, or " + zone.str() + " for local time");
 }
 
 int64_t TimestampOf(const std::string& option, const std::string& where) {
@@ -36,7 +46,10 @@ int64_t TimestampOf(const std::string& option, const std::string& where) {
   if (where == "end" || where == "latest") return kLatest;
   if (const auto time = where.starts_with('@') ? NaturalNumber(where.substr(1)) : std::nullopt)
     return *time < kEpochSecondsMax ? *time * 1000 : *time;
-  if (const std::optional<int64_t> time = ParseTimestamp(where)) return *time;
+  if (const std::optional<int64_t> time = ParseTimestamp(where)) {
+    RefuseAmbiguousZone(option, where, *time);
+    return *time;
+  }
   const Result<int64_t> age = config::ParseDuration(where);
   if (!age.ok()) throw Failure(kUsage, option + " '" + where + "' is not " + kPositionHelp);
   const auto then = std::chrono::system_clock::now().time_since_epoch() - std::chrono::nanoseconds(*age);
@@ -56,7 +69,10 @@ std::optional<int64_t> ParseTimestamp(std::string text) {
     std::tm time{};
     const char* const end = ::strptime(text.c_str(), format, &time);
     const int64_t zone = time.tm_gmtoff;
-    if (end != nullptr && *end == '\0') return (std::max<int64_t>(0, ::timegm(&time) - zone) * 1000) + milliseconds;
+    if (end == nullptr || *end != '\0') continue;
+    const int day = time.tm_mday;
+    const int64_t seconds = ::timegm(&time);  // turns February 31 into a day of March
+    if (time.tm_mday == day) return (std::max<int64_t>(0, seconds - zone) * 1000) + milliseconds;
   }
   return std::nullopt;
 }
@@ -70,26 +86,35 @@ std::string TimestampText(int64_t milliseconds) {
   return text.str();
 }
 
-Position ParsePosition(const std::string& option, const std::string& where) {
+bool IsRecentEpochSeconds(int64_t number) {
+  const auto limit = std::chrono::system_clock::now().time_since_epoch() + std::chrono::years(1);
+  return number >= 1'293'840'000 && number <= limit / std::chrono::seconds(1);
+}
+
+Position ParsePosition(const std::string& option, const std::string& where, Future future) {
+  constexpr int64_t kClockSkewMs = 60'000;
   if (const std::optional<int64_t> offset = NaturalNumber(where)) return {offset};
-  return {std::nullopt, TimestampOf(option, where)};
+  const int64_t time = TimestampOf(option, where);
+  if (future == Future::kRefused && time > NowMs() + kClockSkewMs)
+    throw Failure(kUsage,
+                  option + " " + where + " is in the future, at " + TimestampText(time) + "; for the end, write end");
+  return {std::nullopt, time};
 }
 
 void CheckOffsetIsNoTime(const std::string& option, int64_t offset, const std::map<TopicPartition, int64_t>& ends) {
   if (ends.empty() || std::ranges::any_of(ends, [offset](const auto& end) { return offset <= end.second; })) return;
   const std::string number = std::to_string(offset);
-  const std::string text = option + " " + number + " is an offset beyond the end; for a time, write @" + number;
-  if (IsRecentEpochSeconds(offset) || IsRecentEpochSeconds(offset / 1000)) throw Failure(kUsage, text);
+  const std::string advice = LooksLikeTime(offset) ? "for a time, write @" + number : "for the end, write end";
+  throw Failure(kUsage, option + " " + number + " is an offset beyond the end; " + advice);
 }
 
 std::map<TopicPartition, int64_t> ResolvePosition(const KafkaCluster& cluster,
                                                   const std::set<TopicPartition>& partitions, const std::string& option,
-                                                  const std::string& where) {
+                                                  const std::string& where, Future future) {
   std::map<TopicPartition, int64_t> offsets;
-  const auto [offset, timestamp] = ParsePosition(option, where);
+  const auto [offset, timestamp] = ParsePosition(option, where, future);
   if (offset) {
-    if (IsRecentEpochSeconds(*offset) || IsRecentEpochSeconds(*offset / 1000))
-      CheckOffsetIsNoTime(option, *offset, cluster.Offsets(partitions, kLatest));
+    if (LooksLikeTime(*offset)) CheckOffsetIsNoTime(option, *offset, cluster.Offsets(partitions, kLatest));
     for (const TopicPartition& partition : partitions) offsets[partition] = *offset;
     return offsets;
   }

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "kernel/config/option.h"
+#include "kernel/metadata/config_value.h"
 #include "tools/ctl/command.h"
 
 namespace chronik::ctl {
@@ -25,6 +26,17 @@ std::optional<Measure> MeasureOfConfig(const std::string& name) {
   return std::nullopt;
 }
 
+// The unit that a plain value of this config has, if the value was probably meant in a larger one, or as "no limit".
+std::optional<std::string> DoubtedUnit(const std::string& name, const std::string& value) {
+  constexpr int64_t kDayMs = 86'400'000;
+  const std::optional<int64_t> number = metadata::ParseConfigInteger(value);
+  if (!number || *number < 0) return std::nullopt;
+  if ((name == "retention.bytes" || name == "log.retention.bytes") && *number <= 1024) return "B";
+  if ((name != "retention.ms" && name != "log.retention.ms") || *number >= kDayMs) return std::nullopt;
+  const bool is_hours_in_seconds = *number % 3600 == 0 && *number % 60'000 != 0;
+  return *number < 1000 || is_hours_in_seconds ? std::optional<std::string>("ms") : std::nullopt;
+}
+
 }  // namespace
 
 std::string PlainNumber(const std::string& text, Measure measure) {
@@ -40,6 +52,12 @@ std::string PlainNumber(const std::string& text, Measure measure) {
 }
 
 std::string PlainConfigValue(const std::string& name, const std::string& value) {
+  if (const std::optional<std::string> unit = DoubtedUnit(name, value)) {
+    const std::string advice = *unit == "B" ? "10GiB" : "7d";
+    throw Failure(kUsage, name + "=" + value + " means " + value + *unit +
+                              ", so records would be deleted early; write a unit, as in " + advice + " or " + value +
+                              *unit + ", or -1 for no limit");
+  }
   const std::optional<Measure> measure = MeasureOfConfig(name);
   if (!measure || !ParseAmount(value, *measure).ok()) return value;
   try {
@@ -47,6 +65,10 @@ std::string PlainConfigValue(const std::string& name, const std::string& value) 
   } catch (const Failure& failure) {
     throw Failure(kUsage, name + ": " + failure.what());
   }
+}
+
+std::string TypedConfigValue(const std::string& name, const std::string& plain) {
+  return plain + DoubtedUnit(name, plain).value_or("");
 }
 
 }  // namespace chronik::ctl

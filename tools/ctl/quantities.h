@@ -14,6 +14,9 @@ std::string PlainNumber(const std::string& text, Measure measure);
 
 // The value for the broker, which takes only plain numbers, as Kafka does. The unit follows from the config's name. A
 // value that is no duration or size is returned as it is, for the broker to judge.
+// Failure(kUsage) for a retention that probably lacks its unit, such as retention.ms=7 or 604800.
 std::string PlainConfigValue(const std::string& name, const std::string& value);
+// The reverse: adds the unit where PlainConfigValue needs one.
+std::string TypedConfigValue(const std::string& name, const std::string& plain);
 
 }  // namespace chronik::ctl

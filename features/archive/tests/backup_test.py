@@ -62,7 +62,7 @@ class Protection(ClusterTest):
         self.run_ctl(node, "topic", "config", "set", "altered", "deletion.protection=true")
         for topic in "created", "altered":
             write(node.address, topic, age_ms=DAY_MS)
-        self.assertIn("lift the protection", ctl(node, "topic", "config", "set", "created", "retention.ms=30").stderr)
+        self.assertIn("lift the protection", ctl(node, "topic", "config", "set", "created", "retention.ms=30ms").stderr)
         self.assertEqual(replace_configs(node, BROKER, "", {"log.retention.bytes": "0"}), 0)
         node.env["CHRONIK_BROKER_LOG_RETENTION_MS"] = "30"
         node.restart()

@@ -108,7 +108,7 @@ class Queues(ClusterTest):
         self.run_ctl(self.node, "cluster", "upgrade", "finalize")
         self.run_ctl(self.node, "topic", "config", "set", "t", "retention.bytes=6000", "retention.exact=true")
         self.create("clock")
-        self.run_ctl(self.node, "topic", "config", "set", "clock", "retention.ms=1")
+        self.run_ctl(self.node, "topic", "config", "set", "clock", "retention.ms=1ms")
         for checks in (1, 2):
             send(self.node.address, "clock", [b"x"])
             self.node.await_event(lambda checks=checks: self.log_start(topic="clock") == checks, 30, "a retention check")

@@ -3,7 +3,6 @@
 
 #include "kernel/config/node_value.h"
 #include "kernel/metadata/config_value.h"
-#include "tools/ctl/output.h"
 #include "tools/ctl/quantities.h"
 
 namespace chronik::ctl {
@@ -22,14 +21,16 @@ bool MeansTheSame(ConfigOwner owner, const std::string& name, const std::string&
 
 std::string ExportConfigs(const ConfigValues& configs) {
   std::string lines;
-  for (const auto& [name, value] : configs) lines += TomlLine("configs." + config::QuoteToml(name), value);
+  for (const auto& [name, value] : configs)
+    lines += TomlLine("configs." + config::QuoteToml(name), TypedConfigValue(name, value));
   return lines;
 }
 
 ConfigValues DeclaredConfigs(const Entry& entry) {
   const Entry table = entry.FlatTable("configs");
   ConfigValues configs;
-  for (const std::string& name : table.Keys()) configs[name] = PlainConfigValue(name, table.Scalar(name));
+  for (const std::string& name : table.Keys())
+    table.Blame(name, [&, text = table.Scalar(name)] { configs[name] = PlainConfigValue(name, text); });
   return configs;
 }
 
@@ -49,9 +50,6 @@ void PlanConfigs(const Entry& entry, const ConfigHolder& holder, const ConfigVal
               " -> " + value.value_or("(default)");
   entry.FlatTable("configs").Blame(
       "", [&] { AlterConfigs(plan.globals(), holder.type, holder.name, changes, /*validate_only=*/true); });
-  if (const auto owner = plan.ownership().Of(holder.object.key);
-      owner.holder == Ownership::Holder::kOtherFile && !plan.options().adopt)
-    Warn("this changes the configs of " + holder.object.label + ", although " + owner.reason);
   plan.Add(Plan::Verb::kChange, holder.object.label, detail,
            [&plan, holder, changes] { AlterConfigs(plan.globals(), holder.type, holder.name, changes); });
 }
