@@ -114,7 +114,7 @@ class BareBroker(ClusterTest):
         node = self.with_topic(config=config.replace("[archive]", "[archive]\nkeep_deleted = '7d'"))
         create(node.address, "gone")
         send(node.address, "gone", VALUES)
-        self.run_ctl(node, "topic", "delete", "gone")
+        self.run_ctl(node, "topic", "delete", "--force", "gone")
         (node.root / "chronik.toml").write_text(config)
         self.assert_refused(node, "archive")
         self.run_ctl(node, "topic", "restore", "gone", "--wait")

@@ -153,10 +153,20 @@ class OneNode(OwnersTest):
         self.assertEqual(self.deleted("two/cluster.toml", SHOP + topic("shop.two")), ["topic 'shop.idle'"])
         self.assertEqual(self.deleted("one/cluster.toml", SHOP + topic("shop.two")), ["topic 'shop.used'"])
 
-    def test_a_change_to_another_owners_topic_names_the_owner(self):
-        self.apply("a.toml", 'owner = "shop"\n' + topic("shop.t"), "--execute")
-        answer = self.run_file("b.toml", 'prefixes = ["pay."]\n' + topic("shop.t", 'configs."retention.ms" = 1'))
-        self.assertIn("topic 'shop.t', although its owner is shop", answer.err)
+    def test_only_adopt_changes_what_another_file_owns(self):
+        self.apply("a.toml", 'owner = "shop"\n' + EVERYTHING, "--execute")
+        before = self.command("export")
+        for old, new in (("= 77", "= 78"), ('"a", "b"', '"a"'), ("= 9000", "= 1"),
+                         ('name = "shop.t"', 'name = "shop.t"\nconfigs."retention.ms" = "1s"'),
+                         ('name = "shop.t"', 'name = "shop.t"\npartitions = 2'),
+                         ('topics = ["shop.t"]', 'topics = ["shop.t"]\nconfigs."share.delivery.count.limit" = 3')):
+            answer = self.run_file("b.toml", 'prefixes = ["pay."]\n' + EVERYTHING.replace(old, new), "--execute",
+                                   "--add-partitions")
+            self.assertEqual(answer.code, 1, new)
+            self.assertRegex(answer.err, "would change .*, but its owner is shop")
+        self.assertEqual(self.command("export"), before)
+        self.apply("b.toml", topic("shop.t", 'configs."retention.ms" = "1s"'), "--execute", "--adopt")
+        self.assertIn("1000", self.command("topic config get shop.t"))
 
     def test_a_dropped_right_is_revoked_without_prune(self):
         user = '[[users]]\nname = "intern"\npassword_file = "password"\n'
@@ -215,7 +225,7 @@ class OneNode(OwnersTest):
         self.command("topic delete shop.new")
         self.assertEqual(self.run_file("a.toml", text, "--prune", "--execute", "--plan", read).code, 0)
         self.assertEqual(self.run_file("a.toml", text, "--check").code, 0)
-        self.command("topic config set shop.t retention.ms=5")
+        self.command("topic config set shop.t retention.ms=5ms")
         self.assertEqual(self.run_file("a.toml", text, "--check").code, DRIFT)
 
     def test_one_run_reports_all_faults(self):
@@ -270,6 +280,14 @@ class Limited(OwnersTest):
         deleted = self.deleted("a.toml", SHOP + "users = []\nacls = []\n")
         self.assertEqual(deleted, ["ACL", "user 'shop.idle'"])
         self.assertEqual(re.findall(r"User:\S+", self.command("acl list")), ["User:shop.busy"])
+
+    def test_the_only_super_user_is_not_deleted(self):
+        self.use(Chronikd(config=SMALL + STORES_ACLS + 'super_users = ["User:a", "User:b"]\n'))
+        self.apply("a.toml", "".join(f'[[users]]\nname = "{name}"\npassword_file = "password"\n' for name in "ab"), "--execute")
+        self.assertEqual(self.run_file("a.toml", "users = []", "--execute").code, 1)
+        left, = (user["name"] for user in self.ask(self.node, "user", "list")["users"])
+        self.assertIn("only super user", ctl(*self.there, "user", "delete", left).err)
+        self.command(f"user delete {left} --force")
 
     def test_a_team_owns_its_topics_without_rights_on_the_cluster(self):
         self.use(SecureNode(security="authorization = true", more=SMALL))

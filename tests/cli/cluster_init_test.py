@@ -5,6 +5,7 @@ Method: the installers write into folders, and the nodes run on several loopback
 """
 
 import pathlib
+import shlex
 import stat
 import subprocess
 import tempfile
@@ -71,9 +72,10 @@ class Init(CtlTest):
         self.launch(4)
         wait_until(lambda: len(self.checked_nodes()) == 4, 60, "node 4 has joined")
 
-        self.as_admin("topic", "delete", "t")
-        for user in ("shop", "admin"):
-            self.ok("--data-dir", nodes[0].data_dir, "user", "delete", user)
+        self.as_admin("topic", "delete", "--force", "t")
+        self.as_admin("user", "delete", "shop")
+        self.assertIn("only super user", ctl("--profile", "prod", "user", "delete", "admin").err)
+        self.ok("--data-dir", nodes[0].data_dir, "user", "delete", "admin", "--force")
         nodes[0].restart()
         self.assertNotIn("admin", self.ok("--data-dir", nodes[0].data_dir, "user", "list").out, "a deleted user stays deleted")
 
@@ -88,6 +90,16 @@ class Init(CtlTest):
         with self.assertRaises(subprocess.CalledProcessError):
             InstalledNode(self.folder / "node-2.sh", self.root / "1", HOSTS[2])
         self.assertEqual({path: path.read_bytes() for path in self.root.rglob("*") if path.is_file()}, files)
+
+    def test_paths_survive_the_shell_and_the_profile(self):
+        home = self.root / "a b\\t'$HOME"
+        with unittest.mock.patch.dict(ENVIRONMENT, XDG_CONFIG_HOME=str(home)):
+            printed = self.ok("cluster", "init", home / "prod", "localhost").out.splitlines()[1]
+            self.assertEqual(shlex.split(printed), ["ssh", "root@localhost", "sh", "<", str(home / "prod/node-1.sh")])
+            unanswered = ctl("--profile", "prod", "-b", "127.0.0.1:1", "--timeout", 1, "topic", "list")
+            self.assertEqual(unanswered.code, 3, unanswered.err)
+        with unittest.mock.patch.dict(ENVIRONMENT, XDG_CONFIG_HOME=str(self.root / "a\nb")):
+            self.assertIn("line end", ctl("cluster", "init", self.root / "other", "localhost").err)
 
     def test_wrong_input_writes_nothing(self):
         for words, named in ((["a", "a"], "given twice"), (["a:9092"], "a:9092"), (["0.0.0.0"], "0.0.0.0"),

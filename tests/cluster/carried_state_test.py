@@ -152,7 +152,7 @@ class Story(ClusterTest):
 
     def restore_of_the_topic(self):
         self.begin(self.archiving_node())
-        self.run_ctl(self.node, "topic", "delete", "t")
+        self.run_ctl(self.node, "topic", "delete", "--force", "t")
         self.run_ctl(self.node, "topic", "restore", "t", "--wait")
 
     def restore_of_the_cluster(self):

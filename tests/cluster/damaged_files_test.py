@@ -113,7 +113,7 @@ class DamagedFiles(ClusterTest):
             self.assertEqual([len(kept[topic]) for topic in ("log-flipped", "journal-large")], [11, 11])
             node.start(30)
             for topic in HIDES_A_TERM:
-                self.run_ctl(node, "topic", "delete", topic)
+                self.run_ctl(node, "topic", "delete", "--force", topic)
             write(cluster.addresses, kept)
             for topic, before in kept.items():
                 records = [(offset, value) for offset, _, value in read_records(cluster.addresses, topic)]

@@ -58,7 +58,7 @@ def contents(node, topic):
 
 class Space(unittest.TestCase):
     def test_deleted_records_are_freed_and_their_neighbours_stay(self):
-        for command in ("topic delete gone", "topic delete-records gone --before end --execute"):
+        for command in ("topic delete --force gone", "topic delete-records gone --before end --execute"):
             with self.subTest(command), Chronikd() as node:
                 self.assertEqual(produce(node, ["kept"] + ["gone"] * 9, 1500), 0)
                 self.assertGreater(stored_mib(node), 140)
@@ -82,10 +82,10 @@ class Space(unittest.TestCase):
                     with path.open("r+b") as file:
                         file.seek(at)
                         file.write(bytes(8))
-            ctl(node, "topic", "delete", "gone")
+            ctl(node, "topic", "delete", "--force", "gone")
             node.await_log("cannot be freed now")
             self.assertEqual(produce(node, ["new"], 10), 0)
-            ctl(node, "topic", "delete", "damaged")
+            ctl(node, "topic", "delete", "--force", "damaged")
             node.await_event(lambda: stored_mib(node) < 10, 60, "the space is free")
 
     def small_disk(self):
@@ -99,7 +99,7 @@ class Space(unittest.TestCase):
         disk = self.small_disk()
         with Chronikd(data_dir=disk) as node:
             self.assertGreater(produce(node, ["kept"] + ["gone"] * 3, 2000, seconds=5), 0)
-            self.assertEqual(ctl(node, "topic", "delete", "gone").returncode, 0)
+            self.assertEqual(ctl(node, "topic", "delete", "--force", "gone").returncode, 0)
             node.await_event(lambda: shutil.disk_usage(disk).free > 70 * MIB, 60, "the space is free")
             self.assertEqual(produce(node, ["kept"], 100), 0)
 
@@ -108,7 +108,7 @@ class Space(unittest.TestCase):
         with Chronikd(data_dir=disk, env={"CHRONIK_PLUGINS_LOG_STORE_MEMTABLE_SIZE": "4MiB"}) as node:
             self.assertEqual(produce(node, ["kept"], 300), 0)
             self.assertGreater(produce(node, ["trickle"] + ["gone"] * 19, 2000, seconds=5), 0)
-            self.assertEqual(ctl(node, "topic", "delete", "gone").returncode, 0)
+            self.assertEqual(ctl(node, "topic", "delete", "--force", "gone").returncode, 0)
             node.await_event(lambda: shutil.disk_usage(disk).free > 70 * MIB, 60, "the space is free")
             self.assertEqual(produce(node, ["new"], 300), 0)
             self.assertTrue(contents(node, "kept") == b"".join(map(value_of, range(300))))
@@ -155,7 +155,7 @@ class HangingDisk(unittest.TestCase):
                 if tracer.poll() is not None:
                     self.skipTest("strace may not trace a broker here: disks that hang are NOT covered")
                 for store in stores:
-                    self.assertEqual(ctl(self.node, "topic", "delete", f"{store}_gone").returncode, 0)
+                    self.assertEqual(ctl(self.node, "topic", "delete", "--force", f"{store}_gone").returncode, 0)
                 self.node.await_event(lambda: all(f"<{self.root / store}/" in trace.read_text() for store in stores), 20,
                                       "each copy has begun")
                 yield
@@ -169,7 +169,7 @@ class HangingDisk(unittest.TestCase):
     def test_a_store_takes_records_and_frees_space_while_others_hang(self):
         with self.copies_hang_in(["a", "b", "c"]):
             self.fill("d", ["gone"], 1200)
-            self.assertEqual(ctl(self.node, "topic", "delete", "d_gone").returncode, 0)
+            self.assertEqual(ctl(self.node, "topic", "delete", "--force", "d_gone").returncode, 0)
             self.node.await_event(lambda: len(list((self.root / "d").rglob("*.blob"))) < 5, 60, "the space is free")
 
 

@@ -217,8 +217,10 @@ void AddUsers(CLI::App* app, const LinePtr& line) {
   AdminCommand(users, "list", "Lists all users", line, [](Line& l) { return UserList(l.globals); });
   CLI::App* set = AdminCommand(users, "set-password", "Replaces the password of a user", line,
                                [](Line& l) { return UserSetPassword(l.globals, l.user); });
+  const auto force = std::make_shared<bool>(false);
   CLI::App* remove = AdminCommand(users, "delete", "Deletes a user; its ACLs stay", line,
-                                  [](Line& l) { return UserDelete(l.globals, l.user); });
+                                  [force](Line& l) { return UserDelete(l.globals, l.user, *force); });
+  remove->add_flag("--force", *force, "Deletes it even if no other super user has a password");
   for (CLI::App* command : {create, set, remove})
     command->add_option("name", line->user, "The user, without User:")->required()->type_name("NAME");
   for (CLI::App* command : {create, set})
@@ -314,6 +316,13 @@ void AddLog(CLI::App* app, const LinePtr& line) {
                     "Gives the entries up; without this option, only the loss is shown");
 }
 
+// Many commands take all topics if none is named, and an unset variable in a script must not select that.
+void RefuseEmptyTopics(CLI::App* command) {
+  const auto is_filled = [](const std::string& name) { return name.empty() ? "the name must not be empty" : ""; };
+  if (CLI::Option* topic = command->get_option_no_throw("--topic")) topic->check(is_filled, "");
+  for (CLI::App* each : command->get_subcommands([](const CLI::App*) { return true; })) RefuseEmptyTopics(each);
+}
+
 }  // namespace
 
 std::string UnknownCommand(const CLI::App& app) {
@@ -350,6 +359,7 @@ std::shared_ptr<CLI::App> MakeCommandLine(std::function<int()>* run) {
   AddLog(app.get(), line);
   PlainCommand(Group(app.get(), "profile", "Addresses and credentials by name"), "list",
                "Lists the profiles and their files", line, [](Line& l) { return ProfileList(l.globals); });
+  RefuseEmptyTopics(app.get());
   AddHelp(app.get(), line);
   AddCoreExamples(app.get());
   SimplifyHelp(app.get());

@@ -85,6 +85,18 @@ void AddTopicData(CLI::App* topics, const LinePtr& line) {
   trim->add_flag("--execute", options.execute, "Deletes them; without it the offsets are only shown");
 }
 
+void AddTopicDeletion(CLI::App* topics, const LinePtr& line) {
+  const auto deletion = std::make_shared<TopicDeletion>();
+  CLI::App* remove = Command(topics, "delete", "Deletes a topic with all its messages, unless it is in use", line,
+                             [deletion](Line& l) { return TopicDelete(l.globals, *deletion); });
+  remove->add_option("name", deletion->name, "The topic")->required()->type_name("NAME");
+  remove->add_flag("--if-exists", deletion->if_exists, "Succeeds if there is no such topic");
+  remove->add_flag("--force", deletion->force,
+                   "Deletes it even if a group reads it, or it was written in the last week");
+  remove->add_flag("--accept-loss", deletion->accept_loss,
+                   "Deletes it even if archive.keep_deleted cannot keep all its records");
+}
+
 void AddTopics(CLI::App* app, const LinePtr& line) {
   CLI::App* topics = Group(app, "topic", "Topics");
   CLI::App* create = Command(
@@ -115,17 +127,9 @@ void AddTopics(CLI::App* app, const LinePtr& line) {
   CLI::App* describe = Command(topics, "describe", "Shows a topic's partitions, leaders, replicas, offsets and configs",
                                line, [](Line& l) { return TopicDescribe(l.globals, l.topic); });
   describe->add_option("name", line->topic, "The topic")->required()->type_name("NAME");
-  const auto accepts_loss = std::make_shared<bool>(false);
-  CLI::App* remove = Command(topics, "delete", "Deletes a topic with all its messages", line, [accepts_loss](Line& l) {
-    return *accepts_loss ? TopicDeleteAcceptingLoss(l.globals, l.topic, l.if_exists)
-                         : TopicDelete(l.globals, l.topic, l.if_exists);
-  });
-  remove->add_option("name", line->topic, "The topic")->required()->type_name("NAME");
   create->add_flag("--if-not-exists", line->new_topic.if_not_exists,
                    "Succeeds if the topic exists, whatever its settings");
-  remove->add_flag("--if-exists", line->if_exists, "Succeeds if there is no such topic");
-  remove->add_flag("--accept-loss", *accepts_loss,
-                   "Deletes it even if archive.keep_deleted cannot keep all its records");
+  AddTopicDeletion(topics, line);
   AddTopicData(topics, line);
   AddTopicConfigs(topics, line);
 }

@@ -46,7 +46,6 @@ struct Line {
   DeleteRecordsOptions delete_records;
   std::string client_config;
   std::string profile;
-  bool if_exists = false;
   bool all = false;
   std::string out;
   std::vector<const ObjectKind*> feature_kinds;  // features add theirs for `export` and `apply`

@@ -8,6 +8,7 @@
 #include "kernel/protocol/generated/create_topics.h"
 #include "kernel/protocol/generated/delete_topics.h"
 #include "tools/ctl/admin_client.h"
+#include "tools/ctl/deletion_guards.h"
 #include "tools/ctl/kafka.h"
 #include "tools/ctl/kafka_cluster.h"
 #include "tools/ctl/omissions.h"
@@ -121,6 +122,24 @@ int Unchanged(const Globals& globals, const std::string& name, const char* what,
   return PrintOutcome(globals, out, "topic " + name + why);
 }
 
+// librdkafka's version of the request does not get the reason of a refusal.
+void DeleteByName(const Globals& globals, const std::string& name) {
+  protocol::DeleteTopicsRequest request;
+  request.topics.emplace_back().name = name;
+  request.timeout_ms = globals.timeout_s * 900;
+  for (const auto& result : Ask<protocol::DeleteTopicsResponse>(globals, request).responses)
+    CheckKafka(result.error_code, "topic '" + name + "'", result.error_message);
+}
+
+// DeleteTopics has no flag for this, so it takes the admin API.
+void DeleteAcceptingLoss(const Globals& globals, const std::string& name) {
+  Globals admin = globals;
+  ChooseAdminRoute(admin);
+  Json::Value body;
+  body["name"] = name;
+  PostAdminJson(admin, "/v1/deleted-topics/accept-loss", body);
+}
+
 }  // namespace
 
 int TopicCreate(const Globals& globals, const NewTopicOptions& options) {
@@ -159,32 +178,18 @@ int TopicAddPartitions(const Globals& globals, const NewTopicOptions& options) {
   return PrintOutcome(globals, out, "topic " + options.name + " has " + Text(out["partitions"]) + " partitions");
 }
 
-int TopicDelete(const Globals& globals, const std::string& name, bool if_exists) try {
-  const Client client = MakeClient(globals, RD_KAFKA_PRODUCER);
-  FindTopic(globals, ReadMetadata(globals, client), name);
-  // librdkafka's version of the request does not get the reason of a refusal.
-  protocol::DeleteTopicsRequest request;
-  request.topics.emplace_back().name = name;
-  request.timeout_ms = globals.timeout_s * 900;
-  for (const auto& result : Ask<protocol::DeleteTopicsResponse>(globals, request).responses)
-    CheckKafka(result.error_code, "topic '" + name + "'", result.error_message);
-  Done(globals, name, "deleted");
+int TopicDelete(const Globals& globals, const TopicDeletion& deletion) try {
+  if (!deletion.accept_loss) {
+    const Client client = MakeClient(globals, RD_KAFKA_PRODUCER);
+    FindTopic(globals, ReadMetadata(globals, client), deletion.name);
+  }
+  if (!deletion.force) RefuseTopicInUse(globals, deletion.name);
+  (deletion.accept_loss ? DeleteAcceptingLoss : DeleteByName)(globals, deletion.name);
+  Done(globals, deletion.name, "deleted");
   return kOk;
 } catch (const Failure& failure) {
-  if (!if_exists || failure.code != kNotFound) throw;
-  return Unchanged(globals, name, "deleted", " does not exist");
-}
-
-int TopicDeleteAcceptingLoss(Globals globals, const std::string& name, bool if_exists) try {
-  ChooseAdminRoute(globals);
-  Json::Value body;
-  body["name"] = name;
-  PostAdminJson(globals, "/v1/deleted-topics/accept-loss", body);
-  Done(globals, name, "deleted");
-  return kOk;
-} catch (const Failure& failure) {
-  if (!if_exists || failure.code != kNotFound) throw;
-  return Unchanged(globals, name, "deleted", " does not exist");
+  if (!deletion.if_exists || failure.code != kNotFound) throw;
+  return Unchanged(globals, deletion.name, "deleted", " does not exist");
 }
 
 int TopicList(const Globals& globals) {

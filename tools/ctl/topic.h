@@ -17,13 +17,18 @@ struct NewTopicOptions {
   bool if_not_exists = false;
 };
 
+struct TopicDeletion {
+  std::string name;
+  bool if_exists = false;
+  bool force = false;        // also if it is in use
+  bool accept_loss = false;  // also if archive.keep_deleted cannot keep all records
+};
+
 int TopicCreate(const Globals& globals, const NewTopicOptions& options);
 // Raises the number of partitions to `options.partitions`.
 int TopicAddPartitions(const Globals& globals, const NewTopicOptions& options);
 int TopicList(const Globals& globals);
 int TopicDescribe(const Globals& globals, const std::string& name);
-int TopicDelete(const Globals& globals, const std::string& name, bool if_exists);
-// Also if archive.keep_deleted cannot keep all records. DeleteTopics has no such flag, so this takes the admin API.
-int TopicDeleteAcceptingLoss(Globals globals, const std::string& name, bool if_exists);
+int TopicDelete(const Globals& globals, const TopicDeletion& deletion);
 
 }  // namespace chronik::ctl

@@ -7,6 +7,7 @@
 
 #include "kernel/base/printable.h"
 #include "tools/ctl/admin_client.h"
+#include "tools/ctl/deletion_guards.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/passwords.h"
 #include "tools/ctl/revocations.h"
@@ -64,7 +65,9 @@ int UserSetPassword(const Globals& globals, const std::string& name) {
   return PrintUser(globals, PostPassword(globals, "set-password", name, ReadPassword()), name, "has a new password");
 }
 
-int UserDelete(const Globals& globals, const std::string& name) {
+int UserDelete(const Globals& globals, const std::string& name, bool force) {
+  if (!force && SuperUsersWithPassword(globals) == std::set{name})
+    throw Failure(kFailed, "user '" + name + "' is the only super user with a password; --force deletes it");
   Json::Value body;
   body["name"] = name;
   return PrintUser(globals, PostAdminJson(globals, "/v1/users/delete", body), name, "deleted");

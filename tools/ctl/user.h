@@ -11,6 +11,6 @@ namespace chronik::ctl {
 int UserList(const Globals& globals);
 int UserCreate(const Globals& globals, const std::string& name);
 int UserSetPassword(const Globals& globals, const std::string& name);
-int UserDelete(const Globals& globals, const std::string& name);
+int UserDelete(const Globals& globals, const std::string& name, bool force);
 
 }  // namespace chronik::ctl

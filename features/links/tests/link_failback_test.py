@@ -257,7 +257,7 @@ class Disorder(FailbackTest):
 
     def test_an_export_notices_a_replaced_topic(self):
         self.run_ctl(self.standby, "link", "promote", "l", "--wait", "--accept-loss")
-        self.run_ctl(self.primary, "topic", "delete", "t")
+        self.run_ctl(self.primary, "topic", "delete", "--force", "t")
         create(self.primary.address, "t", PARTITIONS)
         for records in (3, 6):
             self.write(self.primary, 3)

@@ -65,7 +65,7 @@ class Topics(PairTest):
         self.promote("--topic", promoted, "--accept-loss")
         self.link("pause")
         for topic in (copy, promoted):
-            self.run_ctl(self.node, "topic", "delete", topic)
+            self.run_ctl(self.node, "topic", "delete", "--force", topic)
         self.node.restart()
         self.refused("topic", "create", copy)
         ask(self.node, "Metadata", 12, topics=[{"name": copy}], allow_auto_topic_creation=True)
@@ -77,7 +77,7 @@ class Topics(PairTest):
         create(self.node.address, promoted)
         self.write(self.node, promoted, 1)
         self.catch_up()
-        self.run_ctl(self.node, "topic", "delete", promoted)
+        self.run_ctl(self.node, "topic", "delete", "--force", promoted)
         self.link("resume", "--topic", promoted)
         self.catch_up()
         self.assertEqual((self.phases()[promoted], bound(self.node, promoted)), ("copying", 10))

@@ -145,7 +145,7 @@ class Operations(TwoNodes):
                          60, "health")
         node.await_event(lambda: 'chronik_link_stuck{link="move"} 1' in node.http("/metrics")[1], 30, "the gauge")
         self.assertIn("the records at offset 2 differ", ctl(node, "link", "verify", "move", "--within", 0).stdout)
-        self.run_ctl(source, "topic", "delete", "t")
+        self.run_ctl(source, "topic", "delete", "--force", "t")
         self.await_problem(node, "no longer has the topic")
         create(source.address, "t")
         self.await_problem(node, "topic was replaced")

@@ -84,7 +84,7 @@ class Commands(QueueTest):
 
     def test_no_job_is_lost_when_its_topic_is_created_again(self):
         self.give_up("again", b"old")
-        self.ctl("topic delete again")
+        self.ctl("topic delete --force again")
         for command in ("queue redrive again", "queue redrive again --execute"):
             self.ctl(command, 1, "its topic does not exist")
         self.ctl("topic create again")
@@ -96,7 +96,7 @@ class Commands(QueueTest):
 
     def test_a_letter_without_a_copy_does_not_repeat_another_job(self):
         self.give_up("bare", b"old", options=NO_COPIES)
-        self.ctl("topic delete bare")
+        self.ctl("topic delete --force bare")
         self.ctl("queue create bare --topic bare")
         self.produce("bare", b"new")
         self.ctl("queue redrive bare --execute", 1, "newer than the letter")

@@ -125,7 +125,7 @@ class Restores(Members):
         self.assertEqual(self.running.commit("in", 1), 0)
 
     def test_a_changelog_that_is_deleted_under_the_application_waits_for_its_restore(self):
-        self.run_ctl(self.node, "topic", "delete", "app-log")
+        self.run_ctl(self.node, "topic", "delete", "--force", "app-log")
         self.assertIn("deleted while in use", details(self.running.beat()))
         self.assertEqual(self.running.partitions(), [])
         self.running.leave()
@@ -137,7 +137,7 @@ class Restores(Members):
 
     def test_an_application_that_was_reset_begins_with_an_empty_changelog(self):
         self.running.leave()
-        self.run_ctl(self.node, "topic", "delete", "app-log")
+        self.run_ctl(self.node, "topic", "delete", "--force", "app-log")
         self.member("next").await_tasks()
         self.assertEqual(bound(self.node, "app-log"), 0)
 

@@ -29,15 +29,15 @@ void RequireAllGroups(const Globals& globals, const KafkaCluster& cluster) {
     throw Failure(kFailed, "listing all groups needs describe on the cluster");
 }
 
-void AddUsesByGroups(const KafkaCluster& cluster, const std::set<std::string>& topics, TopicUses& uses) {
+void AddUsesByGroups(const KafkaCluster& cluster, const std::set<std::string>& topics, Queues queues, TopicUses& uses) {
   for (const ListedGroup& group : ListGroups(cluster)) {
-    if (group.type == "share") continue;  // the queues review the deletions themselves
+    if (group.type == "share" && queues == Queues::kIgnored) continue;
     std::set<std::string> read;
     for (const auto& [partition, offset] : CommittedOffsets(cluster, group)) read.insert(partition.first);
     for (const GroupMember& member : MembersOf(cluster, group)) {
       for (const TopicPartition& partition : member.assigned) read.insert(partition.first);
     }
-    const std::string reader = ObjectName("group", group.id);
+    const std::string reader = ObjectName(group.type == "share" ? "queue" : "group", group.id);
     for (const std::string& topic : topics) {
       if (read.contains(topic)) uses.emplace(topic, reader + " reads it");
       if (IsStreamsTopicOf(group.id, topic)) uses.emplace(topic, "it is named as a Kafka Streams topic of " + reader);
@@ -67,18 +67,23 @@ TopicUses FindWrittenTopics(const Globals& globals, const std::set<std::string>&
   return uses;
 }
 
-TopicUses FindUsedTopics(const Globals& globals, const std::set<std::string>& topics) {
-  TopicUses uses = FindWrittenTopics(globals, topics);
-  if (uses.size() == topics.size()) return uses;
+TopicUses FindReadTopics(const Globals& globals, const std::set<std::string>& topics, Queues queues) {
+  TopicUses uses;
   try {
     WithCurrentLeaders(globals, [&](const KafkaCluster& cluster) {
       RequireAllGroups(globals, cluster);
-      AddUsesByGroups(cluster, topics, uses);
+      AddUsesByGroups(cluster, topics, queues, uses);
       return kOk;
     });
   } catch (const Failure& failure) {
     for (const std::string& topic : topics) uses.emplace(topic, std::string("its use is unknown: ") + failure.what());
   }
+  return uses;
+}
+
+TopicUses FindUsedTopics(const Globals& globals, const std::set<std::string>& topics) {
+  TopicUses uses = FindWrittenTopics(globals, topics);
+  if (uses.size() < topics.size()) uses.merge(FindReadTopics(globals, topics, Queues::kIgnored));
   return uses;
 }
 

@@ -8,6 +8,7 @@
 #include "kernel/security/scram.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/apply/object_kind.h"
+#include "tools/ctl/deletion_guards.h"
 #include "tools/ctl/passwords.h"
 
 namespace chronik::ctl {
@@ -90,6 +91,7 @@ void PlanUsers(const std::vector<Entry>& entries, Plan& plan) {
   const std::set<std::string> live = ReadUsers(plan.globals());
   std::optional<StoredPasswords> stored;
   plan.ForEach(entries, [&](const Entry& entry) { PlanUser(entry, live, stored, plan); });
+  std::set<std::string> super_users = SuperUsersWithPassword(plan.globals());
   for (const std::string& name : live) {
     if (!plan.Prunes(ManagedUser(name))) continue;
     if (name == plan.globals().client.username) {
@@ -98,6 +100,11 @@ void PlanUsers(const std::vector<Entry>& entries, Plan& plan) {
       continue;
     }
     if (plan.SparesForClients(ManagedUser(name), "User:" + name)) continue;
+    if (super_users == std::set{name}) {
+      plan.NoteKeptRight(ManagedUser(name), ObjectName("user", name) + " is kept, because it is the only super user");
+      continue;
+    }
+    super_users.erase(name);
     Json::Value body;
     body["name"] = name;
     AddUserStep(
