@@ -124,7 +124,7 @@ class OneNode(CtlTest):
             self.assertEqual(ctl(*base, "topic", "create", "x", "--topic-config", "novalue").code, 2)
             for command in (["topic", "describe"], ["topic", "delete"], ["consume"], ["produce"]):
                 self.assertEqual(ctl(*base, *command, "nothing").code, 4, command)
-            self.ok(*base, "topic", "delete", "orders")
+            self.ok(*base, "topic", "delete", "orders", "--force")
             listed = self.ok(*base, "--format", "json", "topic", "list").json["topics"]
             listed = [topic for topic in listed if topic["name"] != "__consumer_offsets"]  # consume asked for a coordinator
             self.assertEqual(listed, [{"name": "other", "partitions": 1, "replication_factor": 1}], "and none was made by asking")
@@ -144,12 +144,12 @@ class OneNode(CtlTest):
             self.ok(*base, "produce", "t", stdin="x" * 500)
             every = self.ok(*config, "get", "t", "--all", "--format", "json").json["configs"]
             self.assertEqual(every["max.message.bytes"], {"value": "1048588", "from": "default"})
-            self.ok(*config, "set", "t", "retention.ms=7", "--validate-only")
-            bad = ctl(*config, "set", "t", "retention.ms=7", "max.message.bytes=many")
+            self.ok(*config, "set", "t", "retention.ms=7ms", "--validate-only")
+            bad = ctl(*config, "set", "t", "retention.ms=7ms", "max.message.bytes=many")
             self.assertEqual((bad.code, "max.message.bytes" in bad.err), (1, True), bad.err)
             self.assertIn("5000", self.ok(*config, "get", "t").out, "neither of these changed anything")
             self.assertEqual(ctl(*config, "set", "t", "novalue").code, 2)
-            for command in (["get", "x"], ["set", "x", "retention.ms=7"], ["delete", "x", "retention.ms"]):
+            for command in (["get", "x"], ["set", "x", "retention.ms=7ms"], ["delete", "x", "retention.ms"]):
                 self.assertEqual(ctl(*config, *command).code, 4, command)
         self.assertEqual(ctl(*config, "get", "t").code, 3)
 
@@ -195,7 +195,7 @@ class OneNode(CtlTest):
             entries = [json.loads(line) for line in dumped.splitlines()]
             self.assertEqual([e["index"] for e in entries], list(range(1, len(entries) + 1)))
             data = [e for e in entries if e["kind"] == "data"]
-            self.assertTrue(all(e["batch"]["crc_ok"] for e in data))
+            self.assertTrue(all(e["batch"]["crc_ok"] and e["partition"] == 1 for e in data))
             self.assertEqual([(r["offset"], r["key"], r["value"]) for e in data for r in e["records"]],
                              [(0, "k", "first"), (1, None, "second"), (2, None, "third")])
             self.assertEqual((data[0]["batch"]["producer_epoch"], data[0]["batch"]["base_sequence"]), (0, 0))

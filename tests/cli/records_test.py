@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """Goal: `produce` accounts for every line, `consume` says what it leaves out, and all commands share one spelling."""
 
+import concurrent.futures
 import contextlib
 import json
 import os
 import subprocess
 import unittest
+from unittest import mock
 
 import confluent_kafka
 
@@ -83,17 +85,14 @@ class Produce(RecordsTest):
 
     def test_partitioners(self):
         keys = [f"customer-{number}" for number in range(40)]
-        for name, reference in ((None, "consistent"), ("crc32", "consistent"), ("java", "murmur2"), ("fnv1a", "fnv1a")):
+        for name, reference in ((None, "murmur2"), ("crc32", "consistent"), ("java", "murmur2"), ("fnv1a", "fnv1a")):
             topic = f"by-{name}"
             self.do("topic", "create", topic, "--partitions", 6)
             chosen = ("--partitioner", name) if name else ()
             sent = self.do("produce", topic, "-K:", *chosen, stdin="".join(f"{key}:\n" for key in keys))
-            self.assertEqual(sent.err.count("--partitioner"), 0 if name else 1)
+            self.assertEqual(sent.err, "")
             self.write(*({"key": key} for key in keys), topic=topic, partitioner=reference)
             self.assertEqual(len(set(self.do("consume", topic, "-f", r"%k=%p\n").out.split())), len(keys), name)
-        for options, line in ((("t", "-K:"), "k:v"), (("by-java",), "v"), (("by-java", "-K:", "-p1"), "k:v"),
-                              (("by-java", "--json"), '{"key": "k", "value": "v", "partition": 1}')):
-            self.assertEqual(self.do("produce", *options, stdin=line).err, "", options)
 
     def test_keys_headers_and_tombstones(self):
         for options, line, expected in (
@@ -106,6 +105,53 @@ class Produce(RecordsTest):
         self.assertEqual(self.do("consume", "t", "-o6", "-f", r"%t %p %o %T %d %K 100%%\n").out,
                          f"t 0 6 {NOON_MS} 2020-01-01T12:00:00.000Z 1 100%\n")
         self.assertEqual(self.do("consume", "t", "-o2", "-n2", "-K=").out, "a=\na=\n")
+
+    def test_flags_mean_what_they_mean_in_kcat(self):
+        self.do("produce", "t", "-Z", "-K", r"\t", stdin="a\t1\n\t2\n")
+        self.do("produce", "t", "-f", r"%k\x1f%s", stdin="c\x1f3\n")
+        self.assertEqual(self.do("consume", "t", "-Z", "-K", r"\t", "-o", "-2").out, "NULL\t2\nc\t3\n")
+
+    def test_a_file_from_any_editor_gives_the_same_records(self):
+        forms = {("-K:", "-Z"): ["a:1", "b:"], ("-Z", "-f", "%k=%s;"): ["a=1;", "b=;"],
+                 ("--json",): ['{"key": "a", "value": "1"}', '{"key": "b", "value": null}']}
+        for options, lines in forms.items():
+            self.do("produce", "t", *options, stdin="\ufeff" + "\r\n\r\n".join(lines) + "\r\n \r\n")
+        self.assertEqual(self.do("consume", "t", "-Z", "-f", "%k=%s ").out, "a=1 b=NULL " * len(forms))
+
+    def test_input_that_would_be_misread_is_refused(self):
+        for text, options, line in (
+                ("UTF-16", (), "a\n".encode("utf-16")), ("CR alone", (), b"a\rb\r"), ("only spaces", ("-K:", "-Z"), b"a: "),
+                ("must not be empty", ("-K", ""), b"a"), ("timestamp 0", ("-f", "%T %s"), b"0 a"),
+                ("not seconds", ("--json",), b'{"value": "", "timestamp_ms": 1577880000}'),
+                ("did you mean 'timestamp_ms'", ("--json",), b'{"value": "", "timestamp": 1}'),
+                ('unknown field "Value"', ("--json",), b'{"value": "", "headers": [{"key": "h", "Value": ""}]}'),
+                ("given twice", ("--json",), b'{"value": "", "value": null}'), ("not UTF-8", ("--json",), b'{"value": "\xe4"}'),
+                ("contradicts", ("--json",), b'{"value": "", "value_base64": ""}')):
+            run = subprocess.run([CTL, *self.there, "produce", "t", *options], input=line, capture_output=True, env=ENVIRONMENT,
+                                 check=False)
+            self.assertEqual((run.returncode, text in run.stderr.decode()), (2, True), run)
+        with open("/dev/zero", "rb") as endless:
+            run = subprocess.run([CTL, *self.there, "produce", "t"], stdin=endless, capture_output=True, text=True,
+                                 env=ENVIRONMENT, check=False)
+        self.assertIn("line 1 is longer than", run.stderr)
+        self.assertEqual(self.do("consume", "t").out, "")
+
+    def test_only_an_option_skips_records_or_fields(self):
+        lines = '{"topic": "u", "value": "other"}\n{"topic": "t", "value": "own"}\n'
+        self.fails(1, "the same input for: u", "produce", "t", "--json", stdin=lines)
+        self.do("produce", "t", "--json", "--skip-other-topics", stdin=lines)
+        self.do("produce", "t", "--json", "--skip-unknown-fields", stdin='{"value": "own", "size": 3}')
+        self.assertEqual(self.do("consume", "t").out, "own\n" * 3)
+
+    def test_a_quota_delays_records_beyond_the_timeout(self):
+        lines = ("x" * 999 + "\n") * 2500
+        self.do("topic", "create", "full")
+        self.do("produce", "full", stdin=lines)
+        self.do("quota", "set", "--default-client-id", "producer_byte_rate=70kB", "consumer_byte_rate=70kB")
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            reading = pool.submit(self.ok, *self.there, "--timeout", 8, "consume", "full")
+            self.assertEqual(self.ok(*self.there, "--timeout", 8, "produce", "t", stdin=lines).out, "2500 messages delivered\n")
+            self.assertEqual(len(reading.result().out), len(lines))
 
     def test_mistakes_are_named(self):
         for text, *line in (("%x, which is not", "consume", "-f", "%x"), ("unknown escape", "consume", "-f", r"\q"),
@@ -160,6 +206,41 @@ class Spelling(RecordsTest):
         self.assertEqual(self.do("consume", "t", "--last", 2, "--until", 3, "-f", "%o").out, "12")
         self.fails(2, "for a time, write @", "group", "reset-offsets", "g", "--topic", "t", "--to", NOON_MS // 1000)
 
+    def test_a_value_that_would_skip_or_delete_records_by_mistake_is_refused(self):
+        self.do("produce", "t", stdin="a\n")
+        reset = ("group", "reset-offsets", "g", "--execute", "--topic")
+        for command in (("topic", "delete-records", "t", "--execute", "--before"), (*reset, "t", "--to"),
+                        ("queue", "create", "q", "--topic", "t", "--from")):
+            self.fails(2, "in the future", *command, f"@{NOON_MS}000")
+            self.fails(2, "'2021-02-30' is not", *command, "2021-02-30")
+            with mock.patch.dict(ENVIRONMENT, TZ="CET-1"):
+                self.fails(2, "+0100 for local time", *command, "2021-02-03T12:00:00")
+        self.fails(2, "beyond the end", *reset, "t", "--to", 2)
+        self.fails(2, "must not be empty", *reset, "", "--to", "end")
+        for value in ("retention.ms=0", "retention.ms=30", "retention.ms=604800", "retention.bytes=10"):
+            for command in (("topic", "create", "u", "-c"), ("topic", "config", "set", "t")):
+                self.fails(2, "write a unit", *command, value)
+        self.fails(2, "write a unit", "broker", "config", "set", "log.retention.ms=168")
+        self.assertEqual(self.do("consume", "t", "--until", "2999-01-01").out, "a\n")
+
+        self.do("topic", "create", "short", "-c", "retention.ms=30ms", "-c", "retention.bytes=0B")
+        declared = self.node.root / "cluster.toml"
+        declared.write_text(self.do("export", "--only", "topics", "--prefix", "short").out)
+        self.do("apply", declared, "--check")
+        declared.write_text(declared.read_text().replace("30ms", "30"))
+        self.fails(2, "write a unit", "apply", declared)
+
+    def test_a_topic_in_use_is_deleted_only_by_force(self):
+        for name, use, reason in (("written", "produce written", "it was written"),
+                                  ("read", "group reset-offsets g --topic read --to end --execute", "group 'g' reads it"),
+                                  ("jobs", "queue create q --topic jobs", "queue 'q' reads it")):
+            self.do("topic", "create", name)
+            self.do(*use.split(), stdin="a\n")
+            self.fails(1, reason, "topic", "delete", name)
+            self.do("topic", "delete", name, "--force")
+        self.write({"value": "old", "timestamp": NOON_MS})
+        self.do("topic", "delete", "t")
+
     def test_configs_take_units(self):
         declared = self.node.root / "cluster.toml"
         declared.write_text('[[topics]]\nname = "filed"\nconfigs."retention.ms" = "7d"\n')
@@ -195,19 +276,21 @@ class Spelling(RecordsTest):
 
 
 class Copies(CtlTest):
-    def test_the_partitioner_places_the_keys_of_json_records_anew(self):
+    def test_json_records_keep_their_partitions_unless_they_are_placed_anew(self):
         with Chronikd() as node:
             there = ("--bootstrap", node.address)
-            for name, partitions in (("few", 3), ("copy", 12), ("direct", 12)):
+            for name, partitions in (("few", 3), ("kept", 12), ("copy", 12), ("direct", 12), ("one", 1)):
                 self.ok(*there, "topic", "create", name, "-p", partitions)
             for name in ("few", "direct"):
                 self.ok(*there, "produce", name, "--partitioner", "java", "-K", ":",
                         stdin="".join(f"k{i}:v\n" for i in range(20)))
-            lines = self.ok(*there, "--format", "json", "consume", "few").out.replace('"few"', '"copy"')
-            self.ok(*there, "produce", "copy", "--json", "--partitioner", "java", stdin=lines)
-            copy, direct = (sorted(self.ok(*there, "consume", name, "-f", "%k %p\n").out.splitlines())
-                            for name in ("copy", "direct"))
-            self.assertEqual((len(copy), copy), (20, direct))
+            lines = self.ok(*there, "--format", "json", "consume", "few").out
+            self.ok(*there, "produce", "kept", "--json", "--partitioner", "crc32", stdin=lines)
+            self.ok(*there, "produce", "copy", "--json", "--repartition", stdin=lines)
+            self.assertIn("--repartition", ctl(*there, "produce", "one", "--json", stdin=lines).err)
+            few, kept, copy, direct = (sorted(self.ok(*there, "consume", name, "-f", "%k %p\n").out.splitlines())
+                                       for name in ("few", "kept", "copy", "direct"))
+            self.assertEqual((len(copy), kept, copy), (20, few, direct))
 
 
 if __name__ == "__main__":

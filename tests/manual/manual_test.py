@@ -205,22 +205,24 @@ LINKS = [
       source_pid=$!
       await_ready 9
     }""",
-    "fill() { primary topic create $1; seq 100 | primary produce $1; }",
-    "start_primary; fill clicks",
+    "start_primary; primary topic create clicks; seq 100 | primary produce clicks",
     *MOVE[:2],
     *section("migration", "Consumers first"),
     *section("migration", "Team by team"),
     "seq 101 110 | ctl 1 produce clicks; expect_records 2 clicks 110",
     *MOVE[2:],
     *section("migration", "The way back to Kafka"),
-    "primary consume clicks | diff - <(seq 110); fill billing",
+    "primary consume clicks | diff - <(seq 110)",
+    # Java's hash would put this key into partition 0.
+    'bill() { seq $2 $3 | $1 produce billing --key bob --partition 1; }',
+    "primary topic create billing --partitions 3; bill primary 1 100",
     *section("migration", "A standby cluster"),
     "kill -9 $source_pid; wait $source_pid || true",
     FAIL_OVER[0],
-    "seq 101 110 | standby produce billing; start_primary; seq 111 115 | primary produce billing",
+    "bill standby 101 110; start_primary; bill primary 111 115",
     FAIL_OVER[1],
     *section("migration", "Fail back"),
-    "expect_records 2 billing 115; primary consume billing | diff - <(seq 115)",
+    "expect_records 2 billing 115; primary consume billing --partition 1 | diff - <(seq 115)",
 ]
 LOST_DISK = [
     *CLUSTER,

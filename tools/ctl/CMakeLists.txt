@@ -29,8 +29,8 @@ set(setup_sources setup/added_node.cc setup/authority.cc setup/cluster_folder.cc
 target_sources(chronikctl PRIVATE ${address_sources} ${setup_sources})
 chronik_unit(${address_sources} ${setup_sources})
 target_link_libraries(chronikctl PRIVATE chronik_from_kafka chronik_program_schema)
-set(message_sources delivery_ledger.cc input_lines.cc json_lines.cc message_commands.cc produce.cc read_progress.cc record_format.cc
-                    record_printer.cc)
+set(message_sources delivery_ledger.cc input_lines.cc json_lines.cc line_reader.cc message_commands.cc produce.cc
+                    read_progress.cc record_format.cc record_printer.cc)
 target_sources(chronikctl PRIVATE ${message_sources} quantities.cc)
 chronik_unit(${message_sources} messages.cc)
 add_subdirectory(schemas)

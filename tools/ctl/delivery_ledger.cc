@@ -21,7 +21,7 @@ std::string FateOf(const rd_kafka_message_t& message) {
   if (message.err == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE)
     return "not stored: the batch is too large for the topic's max.message.bytes";
   const bool unsent = rd_kafka_message_status(&message) == RD_KAFKA_MSG_STATUS_NOT_PERSISTED;
-  // librdkafka forgets an attempt without a response when the message later times out in its queue.
+  // librdkafka forgets an attempt without a response when the message is later purged from its queue.
   const bool is_local = message.err < RD_KAFKA_RESP_ERR_UNKNOWN;
   return std::string(unsent && !is_local ? "not stored: " : "not confirmed: ") + rd_kafka_err2str(message.err);
 }
@@ -51,6 +51,7 @@ void DeliveryLedger::OnReport(rd_kafka_t* /*client*/, const rd_kafka_message_t* 
 void* DeliveryLedger::NextTag() const { return std::bit_cast<void*>(queued_ + 1); }
 
 void DeliveryLedger::Queued(int64_t line) {
+  if (awaited_.empty()) waiting_since_ = std::chrono::steady_clock::now();
   awaited_.insert(++queued_);
   lines_[queued_] = line;
 }
@@ -58,6 +59,7 @@ void DeliveryLedger::Queued(int64_t line) {
 void DeliveryLedger::Report(const rd_kafka_message_t& message) {
   const auto number = std::bit_cast<int64_t>(message._private);
   if (awaited_.erase(number) == 0) return;
+  if (awaited_.empty() || number < *awaited_.begin()) waiting_since_ = std::chrono::steady_clock::now();
   if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) {
     ++delivered_;
     lines_.erase(number);

@@ -5,6 +5,7 @@
 
 #include <librdkafka/rdkafka.h>
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <set>
@@ -31,6 +32,8 @@ class DeliveryLedger {
   void AskForReason(const Globals& globals, const std::string& topic);
 
   bool awaits_reports() const { return !awaited_.empty(); }
+  // Since when the oldest message without a report has been the oldest.
+  std::chrono::steady_clock::time_point waiting_since() const { return waiting_since_; }
   int64_t delivered() const { return delivered_; }
   int64_t failed() const { return std::ssize(failed_); }
   // A sentence for each cause, with the numbers of its lines.
@@ -43,6 +46,7 @@ class DeliveryLedger {
   int64_t queued_ = 0;
   std::map<int64_t, int64_t> lines_;  // of the messages that are awaited or have failed
   std::set<int64_t> awaited_;
+  std::chrono::steady_clock::time_point waiting_since_;
   std::map<int64_t, std::string> failed_;  // the fate of each message
   int64_t delivered_ = 0;
   int32_t rejected_partition_ = -1;

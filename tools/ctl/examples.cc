@@ -52,8 +52,7 @@ void AddTopicExamples(CLI::App* app) {
             "chronikctl topic describe orders", "chronikctl topic delete payments", "chronikctl topic stats orders",
             "chronikctl topic delete-records orders --before 30d --execute", "chronikctl topic config get orders",
             "chronikctl topic config set orders retention.ms=7d segment.bytes=256MiB",
-            "chronikctl topic config delete orders retention.ms",
-            "echo 'ada:2 books' | chronikctl produce orders --partitioner java -K :",
+            "chronikctl topic config delete orders retention.ms", "echo 'ada:2 books' | chronikctl produce orders -K :",
             "chronikctl consume orders --last 10 --keys", R"(chronikctl consume orders --from 1h -f '%p:%o %k %s\n')"});
 }
 

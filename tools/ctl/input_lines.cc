@@ -4,6 +4,9 @@
 #include <charconv>
 #include <utility>
 
+#include "kernel/config/text.h"
+#include "tools/ctl/position.h"
+
 namespace chronik::ctl {
 namespace {
 
@@ -16,9 +19,27 @@ Number NaturalField(const std::string& text, const std::string& what) {
   return number;
 }
 
+bool IsBlank(std::string_view text) { return config::Trim(text).empty(); }
+
+void RefuseWrongTimestamp(const InputMessage& message) {
+  if (!message.timestamp_ms) return;
+  const int64_t time = *message.timestamp_ms;
+  if (time == 0) throw Failure(kUsage, "has the timestamp 0, which librdkafka would replace with the present; write 1");
+  if (!message.is_exported && IsRecentEpochSeconds(time)) {
+    throw Failure(kUsage,
+                  "has the timestamp " + std::to_string(time) +
+                      ", which is in 1970, so retention would delete the record; give milliseconds, not seconds");
+  }
+}
+
 }  // namespace
 
-LineParser::LineParser(const ProduceOptions& options) : options_(options) {
+LineParser::LineParser(const ProduceOptions& options) : options_(options), json_(options.skip_unknown_fields) {
+  if (options.key_separator) {
+    separator_ = KeySeparator(*options.key_separator);
+    if (separator_.empty() || separator_.contains('\n'))
+      throw Failure(kUsage, "--key-separator must not be empty or contain a line end");
+  }
   for (const std::string& header : options.headers) {
     const size_t equals = header.find('=');
     if (header.empty() || equals == 0) throw Failure(kUsage, "--header '" + header + "' has no name");
@@ -33,35 +54,40 @@ LineParser::LineParser(const ProduceOptions& options) : options_(options) {
 
 std::vector<InputMessage> LineParser::Parse(const std::string& line, int64_t number) {
   std::vector<InputMessage> messages;
-  if (options_.json) {
-    messages = json_.Parse(line, number);
-  } else {
-    try {
-      messages.push_back(format_ ? ParseFields(*format_, line) : ParseText(line));
-    } catch (const Failure& failure) {
-      throw Failure(kUsage, "line " + std::to_string(number) + " " + failure.what());
+  if (options_.json && !IsBlank(line)) messages = json_.Parse(line, number);
+  try {
+    if (!options_.json) messages.push_back(format_ ? ParseFields(*format_, line) : ParseText(line));
+    for (InputMessage& message : messages) {
+      RefuseWrongTimestamp(message);
+      ApplyOptions(message);
     }
+  } catch (const Failure& failure) {
+    if (messages.empty() && IsBlank(line)) return {};
+    throw Failure(kUsage, "line " + std::to_string(number) + " " + failure.what());
   }
-  for (InputMessage& message : messages) ApplyOptions(message);
   return messages;
 }
 
 void LineParser::ApplyOptions(InputMessage& message) const {
   OwnedRecord& record = message.record;
   if (options_.key) record.key = options_.key;
-  if (options_.tombstones && record.value == "") record.value.reset();
+  if (options_.tombstones) {
+    if (record.key == "") record.key.reset();
+    if (record.value == "") record.value.reset();
+    if (record.value && IsBlank(*record.value))
+      throw Failure(kUsage, "has only spaces as its value; remove them for a tombstone");
+  }
   record.headers.insert(record.headers.end(), headers_.begin(), headers_.end());
-  if (!options_.partitioner.empty() && options_.json && record.key) message.partition = -1;
+  if (options_.repartition) message.partition = -1;
   if (options_.partition >= 0) message.partition = options_.partition;
 }
 
 InputMessage LineParser::ParseText(const std::string& line) const {
   InputMessage message;
-  const std::string& separator = options_.key_separator;
-  const size_t split = line.find(separator);
-  if (split == std::string::npos) throw Failure(kUsage, "has no '" + separator + "'");
-  if (!separator.empty()) message.record.key = line.substr(0, split);
-  message.record.value = line.substr(split + separator.size());
+  const size_t split = line.find(separator_);
+  if (split == std::string::npos) throw Failure(kUsage, "has no '" + options_.key_separator.value_or("") + "'");
+  if (!separator_.empty()) message.record.key = line.substr(0, split);
+  message.record.value = line.substr(split + separator_.size());
   return message;
 }
 

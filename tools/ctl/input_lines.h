@@ -18,7 +18,8 @@ class LineParser {
   // Failure(kUsage) if a header or the format string is malformed. `options` must outlive the parser.
   explicit LineParser(const ProduceOptions& options);
 
-  // Failure(kUsage), which names the line by `number`, if it lacks the form that the options give.
+  // Failure(kUsage), which names the line by `number`, if it lacks the form that the options give, or has a
+  // value that is probably a mistake. A blank line that lacks the form has no messages.
   std::vector<InputMessage> Parse(const std::string& line, int64_t number);
   size_t held() const { return json_.held(); }
 
@@ -29,6 +30,7 @@ class LineParser {
 
   const ProduceOptions& options_;
   decltype(OwnedRecord::headers) headers_;
+  std::string separator_;  // empty: lines have no key
   std::optional<RecordFormat> format_;
   JsonLines json_;
 };

@@ -5,18 +5,27 @@
 #include <string_view>
 #include <utility>
 
+#include "tools/ctl/bytes_text.h"
+
 namespace chronik::ctl {
 
 std::vector<InputMessage> JsonLines::Parse(const std::string& line, int64_t number) {
   Json::CharReaderBuilder builder;
   builder["failIfExtra"] = true;
+  builder["rejectDupKeys"] = true;
   const std::unique_ptr<Json::CharReader> reader(builder.newCharReader());
   try {
+    if (!IsUtf8(line)) throw Failure(kUsage, "not UTF-8; save the input as UTF-8, and give binary data as Base64");
     Json::Value object;
-    if (!reader->parse(line.data(), line.data() + line.size(), &object, nullptr) || !object.isObject())
-      throw Failure(kUsage, "not a JSON object");
+    std::string fault;
+    if (!reader->parse(line.data(), line.data() + line.size(), &object, &fault) || !object.isObject())
+      throw Failure(kUsage,
+                    fault.contains("Duplicate key") ? "a field is given twice" : "not a JSON object on one line");
     const bool is_entry = object.isMember("kind") && object.isMember("offset_count") && !object.isMember("value");
-    return is_entry ? ParseEntry(object) : std::vector{MessageFromJson(object)};
+    if (is_entry) return ParseEntry(object);
+    InputMessage message = MessageFromJson(object);
+    if (!skips_unknown_fields_) RefuseUnknownFields(object);
+    return {std::move(message)};
   } catch (const std::exception& error) {
     throw Failure(kUsage, "line " + std::to_string(number) + ": " + error.what());
   }

@@ -16,6 +16,8 @@ namespace chronik::ctl {
 
 class JsonLines {
  public:
+  explicit JsonLines(bool skips_unknown_fields) : skips_unknown_fields_(skips_unknown_fields) {}
+
   // The messages that are due with this line. Failure(kUsage), which names the line by `number`, if it is malformed.
   std::vector<InputMessage> Parse(const std::string& line, int64_t number);
   // The records of the transactions that have had no marker yet.
@@ -24,6 +26,7 @@ class JsonLines {
  private:
   std::vector<InputMessage> ParseEntry(const Json::Value& entry);
 
+  const bool skips_unknown_fields_;
   std::map<std::tuple<std::string, int32_t, int64_t>, std::vector<InputMessage>> open_;  // by partition and producer
 };
 

@@ -42,6 +42,11 @@ struct ClientCallbacks {
     self.on_delivery(kafka, message, self.opaque);
   }
 
+  static void Throttled(rd_kafka_t* /*kafka*/, const char* /*broker*/, int32_t /*id*/, int pause_ms, void* callbacks) {
+    auto& until = static_cast<ClientCallbacks*>(callbacks)->throttled_until;
+    if (pause_ms > 0) until = std::max(until, std::chrono::steady_clock::now() + std::chrono::milliseconds(pause_ms));
+  }
+
   static void RefreshToken(rd_kafka_t* kafka, const char* /*config*/, void* callbacks) {
     try {
       static_cast<ClientCallbacks*>(callbacks)->SetToken(kafka);
@@ -81,6 +86,7 @@ struct ClientCallbacks {
   std::shared_ptr<client::TokenSource> tokens;
   std::chrono::seconds timeout;
   std::shared_ptr<ConnectionGuard> guard;
+  std::chrono::steady_clock::time_point throttled_until = {};
 };
 
 // The first token is set here, so that a failure ends the command. Not every command polls, so a thread of librdkafka
@@ -120,6 +126,7 @@ Client MakeClient(const Globals& globals, rd_kafka_type_t type, std::map<std::st
       ClientCallbacks{opaque, on_delivery, globals.client.tokens, std::chrono::seconds(globals.timeout_s), guard});
   rd_kafka_conf_set_opaque(conf, callbacks.get());
   rd_kafka_conf_set_resolve_cb(conf, &ClientCallbacks::Resolve);
+  rd_kafka_conf_set_throttle_cb(conf, &ClientCallbacks::Throttled);
   if (on_delivery != nullptr) rd_kafka_conf_set_dr_msg_cb(conf, &ClientCallbacks::Delivered);
   if (callbacks->tokens) {
     rd_kafka_conf_set_oauthbearer_token_refresh_cb(conf, &ClientCallbacks::RefreshToken);
@@ -129,6 +136,10 @@ Client MakeClient(const Globals& globals, rd_kafka_type_t type, std::map<std::st
   if (client == nullptr) throw Failure(kFailed, error);
   if (callbacks->tokens) StartTokenRefresh(client.get(), *callbacks);
   return client;
+}
+
+std::chrono::steady_clock::time_point ThrottledUntil(const Client& client) {
+  return static_cast<const ClientCallbacks*>(rd_kafka_opaque(client.get()))->throttled_until;
 }
 
 Metadata ReadMetadata(const Globals& globals, const Client& client) {

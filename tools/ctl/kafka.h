@@ -4,6 +4,7 @@
 
 #include <librdkafka/rdkafka.h>
 
+#include <chrono>
 #include <map>
 #include <memory>
 #include <string>
@@ -36,6 +37,9 @@ using OnDelivery = void (*)(rd_kafka_t*, const rd_kafka_message_t*, void* opaque
 
 Client MakeClient(const Globals& globals, rd_kafka_type_t type, std::map<std::string, std::string> config = {},
                   void* opaque = nullptr, OnDelivery on_delivery = nullptr);
+
+// The end of the last pause that a quota has imposed on the client. Only rd_kafka_poll learns of one.
+std::chrono::steady_clock::time_point ThrottledUntil(const Client& client);
 
 // All topics: asking for one by name might create it. Failure(kNotReachable) if no broker answers.
 Metadata ReadMetadata(const Globals& globals, const Client& client);

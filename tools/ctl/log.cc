@@ -124,7 +124,8 @@ int LogDump(const Globals& globals, const DumpOptions& options) {
   const log::OpenedGroup opened = OpenOrThrow(store, group);
   uint64_t count = 0;
   const Status read = store.ForEach(LogIndex(options.from), [&](const log::Entry& entry) {
-    const Json::Value described = DescribeEntry(entry, options.records);
+    Json::Value described = DescribeEntry(entry, options.records);
+    if (options.log.group == 0) described["partition"] = options.log.partition;  // for `produce --json`
     if (globals.json()) {
       PrintJsonLine(described);
     } else {

@@ -16,6 +16,19 @@ CLI::Option* AddOptionalText(CLI::App* command, const std::string& names, std::o
       ->type_name("TEXT");
 }
 
+CLI::Option* AddJsonInput(CLI::App* produce, ProduceOptions& p) {
+  CLI::Option* json = produce->add_flag(
+      "--json", p.json,
+      "Reads the records that `link export` or `consume --format json` prints; each keeps its partition");
+  produce->add_flag("--repartition", p.repartition, "Places JSON records by their keys instead")->needs(json);
+  produce
+      ->add_flag("--skip-other-topics", p.skip_other_topics, "Succeeds although records of other topics are left out")
+      ->needs(json);
+  produce->add_flag("--skip-unknown-fields", p.skip_unknown_fields, "Drops the JSON fields that no record has")
+      ->needs(json);
+  return json;
+}
+
 void AddProduce(CLI::App* app, const LinePtr& line) {
   ProduceOptions& p = line->produce;
   CLI::App* produce = Command(app, "produce", "Sends each line of standard input as a record", line,
@@ -26,28 +39,24 @@ void AddProduce(CLI::App* app, const LinePtr& line) {
       ->type_name("N");
   produce
       ->add_option("--partitioner", p.partitioner,
-                   "Places keys as java does, as librdkafka (crc32) or as Sarama (fnv1a); else crc32, with a warning")
-      ->check(CLI::IsMember({"java", "crc32", "fnv1a"}));
+                   "Places keys as java does, as librdkafka (crc32) or as Sarama (fnv1a)")
+      ->check(CLI::IsMember({"java", "crc32", "fnv1a"}))
+      ->default_val("java");
   produce->add_option("--acks", p.acks, "The acknowledgements to wait for; all also prevents duplicates")
       ->check(CLI::IsMember({"all", "1", "0"}))
       ->default_val("all");
-  CLI::Option* separator =
-      produce->add_option("-K,--key-separator", p.key_separator, "Separates the key of a line from its value")
-          ->type_name("TEXT");
+  CLI::Option* separator = AddOptionalText(produce, "-K,--key-separator", &p.key_separator,
+                                           "Separates the key of a line from its value, such as : or \\t");
   CLI::Option* key = AddOptionalText(produce, "-k,--key", &p.key, "The key of every message")->excludes(separator);
   produce->add_option("-H,--header", p.headers, "A header for every message; may be repeated")
       ->allow_extra_args(false)
       ->type_name("NAME=VALUE");
-  CLI::Option* tombstones =
-      produce->add_flag("-Z,--tombstones", p.tombstones, "Sends an empty value as null, which deletes its key");
+  CLI::Option* tombstones = produce->add_flag("-Z,--tombstones", p.tombstones,
+                                              "Sends an empty key or value as null; a null value deletes its key");
   CLI::Option* format = AddOptionalText(produce, "-f,--format-string", &p.format,
                                         "The form of a line: %k key, %s value, %p partition, %T milliseconds")
                             ->excludes(separator);
-  produce
-      ->add_flag("--json", p.json,
-                 "Reads the records that `link export` or `consume --format json` prints, and skips those of other "
-                 "topics. They keep their partitions, unless --partitioner places their keys")
-      ->excludes(separator, key, tombstones, format);
+  AddJsonInput(produce, p)->excludes(separator, key, tombstones, format);
 }
 
 void AddConsumedRange(CLI::App* consume, ConsumeOptions& c) {
@@ -55,9 +64,10 @@ void AddConsumedRange(CLI::App* consume, ConsumeOptions& c) {
       ->check(CLI::NonNegativeNumber)
       ->type_name("N")
       ->allow_extra_args(false);
-  CLI::Option* from = consume->add_option("-o,--from", c.from, std::string("The first record: ") + kPositionHelp)
-                          ->default_val("beginning")
-                          ->type_name("WHERE");
+  CLI::Option* from =
+      consume->add_option("-o,--from", c.from, std::string("The first record: ") + kPositionHelp + "; -N is --last N")
+          ->default_val("beginning")
+          ->type_name("WHERE");
   CLI::Option* until =
       AddOptionalText(consume, "--until", &c.until, "Ends before this position, which is written as for --from")
           ->type_name("WHERE");

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/message_json.h"
 
+#include <algorithm>
+#include <vector>
+
+#include "kernel/config/nearest.h"
 #include "kernel/security/crypto.h"
 #include "tools/ctl/bytes_text.h"
 
@@ -24,9 +28,20 @@ std::optional<std::string> BytesField(const Json::Value& object, const std::stri
   const Json::Value& text = TypedField(object, name, &Json::Value::isString, "a string");
   const Json::Value& encoded = TypedField(object, name + "_base64", &Json::Value::isString, "a string");
   if (encoded.isNull()) return text.isNull() ? std::nullopt : std::optional(text.asString());
+  if (!text.isNull()) throw Failure(kUsage, "\"" + name + "\" contradicts \"" + name + "_base64\"");
   std::optional<std::string> bytes = security::DecodeBase64(encoded.asString());
   if (!bytes) throw Failure(kUsage, "\"" + name + "_base64\" is not Base64");
   return bytes;
+}
+
+void AllowOnlyFields(const Json::Value& object, const std::vector<std::string>& known) {
+  for (const std::string& name : object.getMemberNames()) {
+    if (std::ranges::count(known, name) != 0) continue;
+    const auto longer = std::ranges::find(known, name + "_ms");
+    const std::string hint =
+        longer != known.end() ? "; did you mean '" + *longer + "'?" : config::Suggestion(name, known);
+    throw Failure(kUsage, "unknown field \"" + name + "\", which only --skip-unknown-fields drops" + hint);
+  }
 }
 
 }  // namespace
@@ -69,7 +84,10 @@ InputMessage MessageFromJson(const Json::Value& object) {
   message.topic = BytesField(object, "topic");
   if (const auto& partition = TypedField(object, "partition", &Json::Value::isInt, "an integer"); !partition.isNull())
     message.partition = partition.asInt();
-  message.timestamp_ms = TypedField(object, "timestamp_ms", &Json::Value::isInt64, "an integer").asInt64();
+  if (message.partition < -1) throw Failure(kUsage, "\"partition\" is " + std::to_string(message.partition));
+  if (const auto& time = TypedField(object, "timestamp_ms", &Json::Value::isInt64, "an integer"); !time.isNull())
+    message.timestamp_ms = time.asInt64();
+  message.is_exported = object.isMember("offset");
   message.record.key = BytesField(object, "key");
   message.record.value = BytesField(object, "value");
   for (const Json::Value& header : TypedField(object, "headers", &Json::Value::isArray, "an array")) {
@@ -78,6 +96,18 @@ InputMessage MessageFromJson(const Json::Value& object) {
     message.record.headers.emplace_back(*name, BytesField(header, "value"));
   }
   return message;
+}
+
+void RefuseUnknownFields(const Json::Value& object) {
+  // The offset and the decoded texts only describe the stored record.
+  static const std::vector<std::string> kOfRecord = {"topic",      "partition", "timestamp_ms", "key",
+                                                     "key_base64", "value",     "value_base64", "headers",
+                                                     "offset",     "key_json",  "value_json"};
+  static const std::vector<std::string> kOfHeader = {"key", "key_base64", "value", "value_base64"};
+  AllowOnlyFields(object, kOfRecord);
+  for (const Json::Value& header : object["headers"]) {
+    if (header.isObject()) AllowOnlyFields(header, kOfHeader);
+  }
 }
 
 }  // namespace chronik::ctl

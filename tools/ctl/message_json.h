@@ -15,8 +15,9 @@ namespace chronik::ctl {
 
 struct InputMessage {
   std::optional<std::string> topic;
-  int32_t partition = -1;    // -1: by the key, else any
-  int64_t timestamp_ms = 0;  // 0: now
+  int32_t partition = -1;               // -1: by the key, else any
+  std::optional<int64_t> timestamp_ms;  // absent: now
+  bool is_exported = false;             // it has had an offset, so its fields were not typed
   OwnedRecord record;
 };
 
@@ -24,5 +25,7 @@ OwnedRecord RecordOf(const rd_kafka_message_t& message);
 Json::Value MessageToJson(const rd_kafka_message_t& message);
 // Failure(kUsage) if it is no such object.
 InputMessage MessageFromJson(const Json::Value& object);
+// Failure(kUsage) if the object has a field that MessageFromJson would drop.
+void RefuseUnknownFields(const Json::Value& object);
 
 }  // namespace chronik::ctl

@@ -2,6 +2,7 @@
 #include "tools/ctl/messages.h"
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
 #include <deque>
 #include <iostream>
@@ -66,6 +67,22 @@ Failure SilenceOf(const std::string& partitions, const Globals& globals) {
                              "; see `cluster health` and `cluster check`"};
 }
 
+// The pause of a quota is no silence of the broker.
+bool WasThrottledLately(const Globals& globals, const Client& client) {
+  rd_kafka_poll(client.get(), 0);
+  return std::chrono::steady_clock::now() < ThrottledUntil(client) + std::chrono::seconds(globals.timeout_s);
+}
+
+// As in kcat, --from -N begins with the last N records.
+ConsumeOptions WithRelativeStart(ConsumeOptions options) {
+  int32_t offset = 0;
+  const char* const end = options.from.data() + options.from.size();
+  if (std::from_chars(options.from.data(), end, offset).ptr != end || offset >= 0) return options;
+  options.last = -int64_t{offset};
+  options.from = "beginning";
+  return options;
+}
+
 bool ReadsCommitted(const ConsumeOptions& options) { return options.isolation != "read_uncommitted"; }
 
 Client MakeConsumer(const Globals& globals, const ConsumeOptions& options) {
@@ -89,6 +106,7 @@ int64_t StartOfLast(const Globals& globals, const ConsumeOptions& options, int32
     std::deque<int64_t> offsets;
     while (offsets.empty() || offsets.back() + 1 < end) {
       const Message message = reader.Next(globals.timeout_s * 1000);
+      if (!message && WasThrottledLately(globals, client)) continue;
       if (!message) throw SilenceOf(std::to_string(partition), globals);
       if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) break;
       if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) ThrowKafka(message->err, rd_kafka_message_errstr(message.get()));
@@ -103,9 +121,10 @@ int64_t StartOfLast(const Globals& globals, const ConsumeOptions& options, int32
 
 void ResolveRanges(const Globals& globals, const ConsumeOptions& options, const KafkaCluster& cluster,
                    const std::set<TopicPartition>& partitions, std::map<int32_t, ReadRange>& ranges) {
-  const auto starts = ResolvePosition(cluster, partitions, "--from", options.from);
+  const auto starts = ResolvePosition(cluster, partitions, "--from", options.from, Future::kAllowed);
   const auto ends = ResolvePosition(cluster, partitions, "", "end");
-  const auto wanted_ends = options.until ? ResolvePosition(cluster, partitions, "--until", *options.until) : ends;
+  const auto wanted_ends =
+      options.until ? ResolvePosition(cluster, partitions, "--until", *options.until, Future::kAllowed) : ends;
   const auto stable_ends = ReadsCommitted(options) ? cluster.Offsets(partitions, kLatest, true) : ends;
   for (const auto& [partition, end] : ends) {
     const std::string name = "partition " + std::to_string(partition.second);
@@ -178,7 +197,8 @@ std::string PrintRanges(const Globals& globals, const ConsumeOptions& options, c
       if (options.follow) continue;
       if (progress.AllStalledSince(Clock::now() - kTransactionPatience)) return progress.StalledText();
       silent_ms += kPollMs;
-      if (silent_ms >= globals.timeout_s * 1000 && !progress.AllStalledSince(Clock::now()))
+      if (silent_ms >= globals.timeout_s * 1000 && !progress.AllStalledSince(Clock::now()) &&
+          !WasThrottledLately(globals, client))
         throw SilenceOf(progress.UnfinishedText(), globals);
       continue;
     }
@@ -195,7 +215,8 @@ std::string PrintRanges(const Globals& globals, const ConsumeOptions& options, c
 
 }  // namespace
 
-int Consume(const Globals& globals, const ConsumeOptions& options) {
+int Consume(const Globals& globals, const ConsumeOptions& given) {
+  const ConsumeOptions options = WithRelativeStart(given);
   RecordPrinter printer(globals, options);
   const Client client = MakeConsumer(globals, options);
   const auto ranges = RangesOf(globals, options, PartitionsToRead(globals, client, options));

@@ -16,12 +16,15 @@ struct ProduceOptions {
   std::string topic;
   int32_t partition = -1;  // -1: by the key, else any
   std::string acks = "all";
-  std::string key_separator;  // empty: lines have no key
-  bool json = false;          // see JsonLines
-  std::string partitioner;    // empty: none is chosen
+  std::optional<std::string> key_separator;  // absent: lines have no key
+  bool json = false;                         // see JsonLines
+  bool repartition = false;                  // ignores the partitions of JSON records
+  bool skip_other_topics = false;
+  bool skip_unknown_fields = false;
+  std::string partitioner = "java";
   std::optional<std::string> key;
   std::vector<std::string> headers;   // NAME=VALUE, or NAME for a null value
-  bool tombstones = false;            // an empty value is null
+  bool tombstones = false;            // an empty key or value is null
   std::optional<std::string> format;  // see RecordFormat
 };
 // A message for each line of standard input.
@@ -45,6 +48,6 @@ struct ConsumeOptions {
   RegistryOptions registry;
   std::vector<std::string> decoded_parts = {"value"};
 };
-int Consume(const Globals& globals, const ConsumeOptions& options);
+int Consume(const Globals& globals, const ConsumeOptions& given);
 
 }  // namespace chronik::ctl

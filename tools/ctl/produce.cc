@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // `chronikctl produce`.
+#include <algorithm>
 #include <chrono>
-#include <cstdio>
 #include <iostream>
 #include <map>
 #include <optional>
 #include <utility>
 
+#include "kernel/base/shell_word.h"
 #include "tools/ctl/delivery_ledger.h"
 #include "tools/ctl/input_lines.h"
 #include "tools/ctl/kafka.h"
+#include "tools/ctl/line_reader.h"
 #include "tools/ctl/messages.h"
 #include "tools/ctl/output.h"
 
@@ -18,9 +20,9 @@ namespace {
 
 constexpr int kReportPollMs = 100;
 
-std::map<std::string, std::string> ProducerConfig(const Globals& globals, const ProduceOptions& options) {
+std::map<std::string, std::string> ProducerConfig(const ProduceOptions& options) {
   std::map<std::string, std::string> config = {{"acks", options.acks},
-                                               {"message.timeout.ms", std::to_string(globals.timeout_s * 1000)},
+                                               {"message.timeout.ms", "0"},          // see LineProducer::Poll
                                                {"message.max.bytes", "1000000000"},  // leaves the limit to the topic
                                                {"batch.size", std::to_string(kProducedBatchBytes)},
                                                {"batch.num.messages", std::to_string(kProducedBatchRecords)}};
@@ -36,41 +38,38 @@ class LineProducer {
       : globals_(globals),
         options_(options),
         parser_(options),
-        client_(MakeClient(globals, RD_KAFKA_PRODUCER, ProducerConfig(globals, options), &ledger_,
-                           &DeliveryLedger::OnReport)) {}
+        client_(MakeClient(globals, RD_KAFKA_PRODUCER, ProducerConfig(options), &ledger_, &DeliveryLedger::OnReport)) {}
 
   int Run();
 
  private:
-  using Clock = std::chrono::steady_clock;
-
-  // A message has timed out by then, unless librdkafka has lost sight of it.
-  Clock::time_point ReportDeadline() const { return Clock::now() + std::chrono::seconds(globals_.timeout_s + 5); }
   // Empty if there is none.
   std::string FatalError() const;
+  void Poll(int wait_ms);
   void SendInput();
   void Send(InputMessage message);
   rd_kafka_resp_err_t Enqueue(InputMessage& message) const;
   void AwaitReports();
+  int64_t SkippedCount() const;
+  std::string SkippedText() const;
   void PrintCounts() const;
   void ThrowIfIncomplete(const std::optional<Failure>& refusal) const;
 
   const Globals& globals_;
   const ProduceOptions& options_;
+  LineReader input_;
   LineParser parser_;
   DeliveryLedger ledger_;
   const Client client_;
-  bool warns_of_partitioner_ = false;
-  int64_t line_ = 0;  // the last one that was read
-  int64_t skipped_ = 0;
+  int partitions_ = 0;
+  std::map<std::string, int64_t> skipped_;  // the number of records, by topic
 };
 
 int LineProducer::Run() {
   const Metadata metadata = ReadMetadata(globals_, client_);
-  const int partitions = FindTopic(globals_, metadata, options_.topic).partition_cnt;
-  if (options_.partition >= partitions)
+  partitions_ = FindTopic(globals_, metadata, options_.topic).partition_cnt;
+  if (options_.partition >= partitions_)
     throw Failure(kNotFound, "topic '" + options_.topic + "' has no partition " + std::to_string(options_.partition));
-  warns_of_partitioner_ = options_.partitioner.empty() && partitions > 1;
   std::optional<Failure> refusal;  // of a line; those before it are delivered
   try {
     SendInput();
@@ -80,7 +79,7 @@ int LineProducer::Run() {
   AwaitReports();
   ledger_.AskForReason(globals_, options_.topic);
   // The batch was valid at the second attempt, but the input was left at the first.
-  if (!refusal && ledger_.failed() == 0 && !std::cin.eof())
+  if (!refusal && ledger_.failed() == 0 && !input_.at_end())
     refusal.emplace(kFailed, "a batch was rejected, and stored at the second attempt");
   PrintCounts();
   ThrowIfIncomplete(refusal);
@@ -93,36 +92,44 @@ std::string LineProducer::FatalError() const {
   return "cannot produce to topic '" + options_.topic + "': " + cause.substr(0, cause.find('\0'));
 }
 
+// A message may queue for any time behind others, or behind a quota. So --timeout limits only the time in which the
+// oldest message makes no progress.
+void LineProducer::Poll(int wait_ms) {
+  rd_kafka_poll(client_.get(), wait_ms);
+  const auto since = std::max(ledger_.waiting_since(), ThrottledUntil(client_));
+  if (std::chrono::steady_clock::now() > since + std::chrono::seconds(globals_.timeout_s)) ledger_.StopWaiting();
+}
+
 void LineProducer::SendInput() {
-  for (std::string text; ledger_.failed() == 0 && std::getline(std::cin, text) && std::ferror(stdin) == 0;) {
-    for (InputMessage& message : parser_.Parse(text, ++line_)) {
-      if (message.topic.value_or(options_.topic) == options_.topic) {
+  while (ledger_.failed() == 0) {
+    const std::optional<std::string> line = input_.Next();
+    if (!line) break;
+    for (InputMessage& message : parser_.Parse(*line, input_.number())) {
+      if (const std::string topic = message.topic.value_or(options_.topic); topic == options_.topic) {
         Send(std::move(message));
       } else {
-        ++skipped_;
+        ++skipped_[topic];
       }
     }
-    rd_kafka_poll(client_.get(), 0);
+    Poll(0);
   }
-  // std::cin reports an error of stdin as its end.
-  if (std::cin.bad() || std::ferror(stdin) != 0)
-    throw Failure(kFailed, "standard input cannot be read after line " + std::to_string(line_));
   if (parser_.held() > 0) Warn(std::to_string(parser_.held()) + " records of unfinished transactions are left out");
 }
 
 void LineProducer::Send(InputMessage message) {
-  if (message.record.key && message.partition < 0 && std::exchange(warns_of_partitioner_, false))
-    Warn("keys go to other partitions than Java's producer chooses; add --partitioner java, or crc32 to keep them");
-  rd_kafka_resp_err_t error = Enqueue(message);
-  if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL) {
-    for (const auto deadline = ReportDeadline(); error == RD_KAFKA_RESP_ERR__QUEUE_FULL && Clock::now() < deadline;) {
-      rd_kafka_poll(client_.get(), kReportPollMs);
-      error = Enqueue(message);
-    }
+  const auto not_sent = [this] { return "line " + std::to_string(input_.number()) + " not sent: "; };
+  if (message.partition >= partitions_) {
+    throw Failure(kNotFound, not_sent() + "topic '" + options_.topic + "' has no partition " +
+                                 std::to_string(message.partition) +
+                                 (options_.json ? "; --repartition places records by their keys" : ""));
   }
-  if (error != RD_KAFKA_RESP_ERR_NO_ERROR)
-    ThrowKafka(error, "line " + std::to_string(line_) + " not sent: " + rd_kafka_err2str(error));
-  ledger_.Queued(line_);
+  rd_kafka_resp_err_t error = Enqueue(message);
+  while (error == RD_KAFKA_RESP_ERR__QUEUE_FULL && ledger_.awaits_reports()) {
+    Poll(kReportPollMs);
+    error = Enqueue(message);
+  }
+  if (error != RD_KAFKA_RESP_ERR_NO_ERROR) ThrowKafka(error, not_sent() + rd_kafka_err2str(error));
+  ledger_.Queued(input_.number());
 }
 
 rd_kafka_resp_err_t LineProducer::Enqueue(InputMessage& message) const {
@@ -135,27 +142,43 @@ rd_kafka_resp_err_t LineProducer::Enqueue(InputMessage& message) const {
   const auto error = rd_kafka_producev(
       client_.get(), RD_KAFKA_V_TOPIC(options_.topic.c_str()), RD_KAFKA_V_PARTITION(message.partition),
       RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY), RD_KAFKA_V_VALUE(data(record.value), size(record.value)),
-      RD_KAFKA_V_KEY(data(record.key), size(record.key)), RD_KAFKA_V_TIMESTAMP(message.timestamp_ms),
+      RD_KAFKA_V_KEY(data(record.key), size(record.key)), RD_KAFKA_V_TIMESTAMP(message.timestamp_ms.value_or(0)),
       RD_KAFKA_V_HEADERS(headers), RD_KAFKA_V_OPAQUE(ledger_.NextTag()), RD_KAFKA_V_END);
   if (error != RD_KAFKA_RESP_ERR_NO_ERROR) rd_kafka_headers_destroy(headers);  // otherwise librdkafka owns them
   return error;
 }
 
 void LineProducer::AwaitReports() {
-  for (const auto deadline = ReportDeadline(); ledger_.awaits_reports() && Clock::now() < deadline;) {
+  while (ledger_.awaits_reports()) {
     if (rd_kafka_flush(client_.get(), kReportPollMs) == RD_KAFKA_RESP_ERR_NO_ERROR) break;
+    Poll(0);
     // A message that is queued while librdkafka raises a fatal error would otherwise wait for its timeout.
     if (!FatalError().empty()) rd_kafka_purge(client_.get(), RD_KAFKA_PURGE_F_QUEUE);
   }
   ledger_.StopWaiting();
 }
 
+int64_t LineProducer::SkippedCount() const {
+  int64_t sum = 0;
+  for (const auto& [topic, count] : skipped_) sum += count;
+  return sum;
+}
+
+std::string LineProducer::SkippedText() const {
+  std::string text = std::to_string(SkippedCount()) +
+                     " records of other topics are not stored; --skip-other-topics allows that. To store them, run "
+                     "this command on the same input for:";
+  for (const auto& [topic, count] : skipped_) text += " " + ShellWord(topic);
+  return text;
+}
+
 void LineProducer::PrintCounts() const {
-  if (skipped_ > 0) std::cerr << skipped_ << " records of other topics are skipped\n";
+  const int64_t skipped = SkippedCount();
+  if (skipped > 0 && options_.skip_other_topics) std::cerr << skipped << " records of other topics are skipped\n";
   Json::Value out;
   out["delivered"] = Json::Int64{ledger_.delivered()};
   out["failed"] = Json::Int64{ledger_.failed()};
-  if (skipped_ > 0) out["skipped"] = Json::Int64{skipped_};
+  if (skipped > 0) out["skipped"] = Json::Int64{skipped};
   PrintOutcome(globals_, out, std::to_string(ledger_.delivered()) + " messages delivered");
 }
 
@@ -168,8 +191,10 @@ void LineProducer::ThrowIfIncomplete(const std::optional<Failure>& refusal) cons
   if (refusal) add(refusal->what());
   if (ledger_.failed() > 0) add(std::to_string(ledger_.failed()) + " messages failed:");
   for (const std::string& sentence : ledger_.Failures()) add(sentence);
+  if (!skipped_.empty() && !options_.skip_other_topics) add(SkippedText());
   if (text.empty()) return;
-  if (!std::cin.eof()) add("the input after line " + std::to_string(line_) + " was not read");
+  if (!input_.at_end() && input_.number() > 0)
+    add("the input after line " + std::to_string(input_.number()) + " was not read");
   throw Failure(code, text);
 }
 

@@ -2,6 +2,7 @@
 #include "tools/ctl/record_format.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include "tools/ctl/command.h"
 
@@ -10,15 +11,25 @@ namespace {
 
 [[noreturn]] void RefuseFormat(const std::string& fault) { throw Failure(kUsage, "--format-string " + fault); }
 
-char Unescaped(char letter) {
-  switch (letter) {
-    case 'n': return '\n';
-    case 'r': return '\r';
-    case 't': return '\t';
-    case '0': return '\0';
-    case '\\': return '\\';
-    default: RefuseFormat(std::string("has the unknown escape \\") + letter);
-  }
+char TakeByte(std::string_view& rest) {
+  const char byte = rest.front();
+  rest.remove_prefix(1);
+  return byte;
+}
+
+// Removes an escape from the start of `rest`, which follows a backslash, and returns its byte.
+char TakeEscape(const std::string& option, std::string_view& rest) {
+  constexpr std::string_view kLetters = "nrt0\\";
+  constexpr std::string_view kMeanings("\n\r\t\0\\", kLetters.size());
+  if (rest.empty()) throw Failure(kUsage, option + " ends with a single \\");
+  const char letter = TakeByte(rest);
+  if (kLetters.contains(letter)) return kMeanings[kLetters.find(letter)];
+  const std::string_view digits = rest.substr(0, 2);
+  uint8_t byte = 0;
+  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16);
+  if (letter != 'x' || error != std::errc()) throw Failure(kUsage, option + " has the unknown escape \\" + letter);
+  rest.remove_prefix(static_cast<size_t>(end - digits.data()));
+  return static_cast<char>(byte);
 }
 
 char FieldLetter(char given, std::string_view letters) {
@@ -31,20 +42,27 @@ char FieldLetter(char given, std::string_view letters) {
 
 }  // namespace
 
+std::string KeySeparator(std::string_view given) {
+  if (given == "\\") return "\\";
+  std::string separator;
+  while (!given.empty()) {
+    const char byte = TakeByte(given);
+    separator += byte == '\\' ? TakeEscape("--key-separator", given) : byte;
+  }
+  return separator;
+}
+
 RecordFormat::RecordFormat(const std::string& text, std::string_view letters) {
-  for (size_t i = 0; i < text.size(); ++i) {
-    const char mark = text[i];
-    if (mark != '%' && mark != '\\') {
-      LastText() += mark;
-      continue;
-    }
-    if (++i == text.size()) RefuseFormat(std::string("ends with a single ") + mark);
-    if (mark == '\\') {
-      LastText() += Unescaped(text[i]);
-    } else if (text[i] == '%') {
+  for (std::string_view rest = text; !rest.empty();) {
+    const char mark = TakeByte(rest);
+    if (mark != '%') {
+      LastText() += mark == '\\' ? TakeEscape("--format-string", rest) : mark;
+    } else if (rest.empty()) {
+      RefuseFormat("ends with a single %");
+    } else if (const char letter = TakeByte(rest); letter == '%') {
       LastText() += '%';
     } else {
-      fields_.push_back({FieldLetter(text[i], letters), ""});
+      fields_.push_back({FieldLetter(letter, letters), ""});
     }
   }
 }

@@ -11,6 +11,9 @@
 
 namespace chronik::ctl {
 
+// Replaces the escapes of a format string, such as \t and \x1f, in the text of --key-separator.
+std::string KeySeparator(std::string_view given);
+
 class RecordFormat {
  public:
   using Fields = std::map<char, std::string>;  // by their letters

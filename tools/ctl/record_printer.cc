@@ -34,7 +34,10 @@ std::string StoredSizeText(const void* data, size_t size) { return data == nullp
 }  // namespace
 
 RecordPrinter::RecordPrinter(const Globals& globals, const ConsumeOptions& options)
-    : globals_(globals), options_(options), null_text_(options.tombstones ? "NULL" : "") {
+    : globals_(globals),
+      options_(options),
+      null_text_(options.tombstones ? "NULL" : ""),
+      key_separator_(KeySeparator(options.key_separator.value_or("\t"))) {
   if (options.format) {
     if (globals.json()) throw Failure(kUsage, "--format-string contradicts --format json");
     format_.emplace(*options.format, "tpokshTdKS");
@@ -55,8 +58,7 @@ void RecordPrinter::Print(const rd_kafka_message_t& message) {
   } else if (options_.full) {
     PrintEveryField(message.partition, record);
   } else {
-    if (options_.keys || options_.key_separator)
-      std::cout << record.key.value_or(null_text_) << options_.key_separator.value_or("\t");
+    if (options_.keys || options_.key_separator) std::cout << record.key.value_or(null_text_) << key_separator_;
     std::cout << record.value.value_or(null_text_) << "\n";
   }
 }

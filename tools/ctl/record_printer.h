@@ -35,6 +35,7 @@ class RecordPrinter {
   const Globals& globals_;
   const ConsumeOptions& options_;
   const std::string null_text_;
+  const std::string key_separator_;
   std::optional<RecordFormat> format_;
   RecordDecoder decoder_;
   int64_t undecoded_ = 0;

@@ -32,7 +32,7 @@ class Reports(PairTest):
         copied = json.loads(self.link("verify", "--copied", "--format", "json").stdout)["partitions"]
         self.assertEqual([(row["topic"], row["equal_records"]) for row in copied], [(gone, 10), (topic, 10)])
         self.assertIn(f"has not copied topic '{new}'", self.link("verify", "--copied", "--topic", new, code=4).stderr)
-        self.run_ctl(self.source, "topic", "delete", gone)
+        self.run_ctl(self.source, "topic", "delete", "--force", gone)
         self.assertIn("the source lacks the topic", self.link("verify", "--copied", code=11).stdout)
         rows = json.loads(self.link("verify", "--format", "json", code=11).stdout)["partitions"]
         self.assertEqual([(row["topic"], row["equal_records"], row["difference"]) for row in rows], [
@@ -132,7 +132,8 @@ class Export(PairTest):
         self.topic("never-copied", 2)
         self.assertIn("the cut at offset 10 left 5 records behind", self.link("verify", code=11).stdout)
         result = produce_json(self.node, topic, self.link("export").stdout)
-        self.assertEqual((result.returncode, result.stderr), (0, "2 records of other topics are skipped\n"))
+        self.assertEqual(result.returncode, 1)
+        self.assertRegex(result.stderr, "2 records of other topics are not stored.*never-copied")
         self.assertEqual(self.records(self.node, topic, 11), self.records(self.source, topic, 10))
         delete_records(self.source.address, topic, "end")
         self.assertIn("has deleted offsets 10 to 14", self.link("export", code=1).stderr)
@@ -198,7 +199,7 @@ class Update(PairTest):
 
         self.link("update", "--topics", first, "--rate", 0)
         self.node.await_event(lambda: "problem: " in self.link("status").stdout, 30, "the other copy is a problem")
-        self.run_ctl(self.node, "topic", "delete", second)
+        self.run_ctl(self.node, "topic", "delete", "--force", second)
         self.catch_up()
         self.assertEqual((self.phases(), self.status()["rate"]), ({first: "copying"}, 0))
         create(self.node.address, second)
