@@ -212,9 +212,9 @@ TEST_F(AlterConfigsTest, ABatchThatGrowsBeyondAllBoundsIsRefused) {
 }
 
 TEST_F(AlterConfigsTest, TheDocumentationSaysWhatHasNoEffect) {
-  ASSERT_EQ(Alter({{"segment.index.bytes", kSet, "52428800"}}), 0);
-  EXPECT_EQ(Described("segment.index.bytes").value, "52428800");
-  EXPECT_THAT(Described("segment.index.bytes").documentation.value_or(""), testing::HasSubstr("no effect"));
+  ASSERT_EQ(Alter({{"index.interval.bytes", kSet, "52428800"}}), 0);
+  EXPECT_EQ(Described("index.interval.bytes").value, "52428800");
+  EXPECT_THAT(Described("index.interval.bytes").documentation.value_or(""), testing::HasSubstr("no effect"));
 }
 
 }  // namespace

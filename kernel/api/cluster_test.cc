@@ -61,8 +61,8 @@ TEST_F(ClusterTest, ATopicsConfigComesFromTheTopicTheBrokerOrKafka) {
 }
 
 TEST_F(ClusterTest, AConfigWithoutEffectIsShownAsSetAndSaysThatItHasNone) {
-  CreateTopic("changelog", 1, {{"segment.index.bytes", "52428800"}, {"max.message.bytes", "3000"}});
-  const Config hint = DescribeOne(kTopicResource, "changelog", "segment.index.bytes");
+  CreateTopic("changelog", 1, {{"index.interval.bytes", "52428800"}, {"max.message.bytes", "3000"}});
+  const Config hint = DescribeOne(kTopicResource, "changelog", "index.interval.bytes");
   EXPECT_EQ(hint.value, "52428800");
   EXPECT_EQ(hint.config_source, kTopicSource);
   EXPECT_THAT(hint.documentation.value_or(""), testing::StartsWith("Accepted, has no effect: "));

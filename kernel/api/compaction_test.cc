@@ -148,6 +148,22 @@ TEST_F(CompactionTest, APassSparesTheOpenSegment) {
   EXPECT_EQ(ReadAll().size(), 1U);
 }
 
+TEST_F(CompactionTest, ABackfillWaitsFromItsAppend) {
+  CreateTopic("t", 1, {{"cleanup.policy", "compact"}, {"segment.ms", "3600000"}});
+  const auto backfill = [this](int64_t hours_ago) {
+    const WallTime time = WallTime(std::chrono::milliseconds(Now())) - std::chrono::hours(hours_ago);
+    for (int i = 0; i < 2; ++i) Produce("t", 0, records::BatchBuilder().Add(time, AsBytes("a"), AsBytes("1")).Build());
+    Pass();
+  };
+  backfill(100);
+  EXPECT_EQ(ReadAll().size(), 2U);
+  backfill(50);
+  EXPECT_EQ(ReadAll().size(), 3U) << "only the closed segment";
+  broker_->threads.Advance(std::chrono::hours(1));
+  Pass();
+  EXPECT_EQ(ReadAll().size(), 1U);
+}
+
 TEST_F(CompactionTest, BatchesThatLostAllRecordsDoNotMakeThePartThatIsNewLookSmall) {
   CreateCompacted({{"min.cleanable.dirty.ratio", "0.5"}});
   for (int i = 0; i < 200; ++i) Write({{"a", "1"}});

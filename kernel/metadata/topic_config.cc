@@ -191,6 +191,7 @@ TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults
   ReadInteger(configs, "local.retention.bytes", &settings.local_retention_bytes);
   ReadInteger(configs, "max.compaction.lag.ms", &settings.max_compaction_lag_ms);
   ReadInteger(configs, "segment.bytes", &settings.segment_bytes);
+  ReadInteger(configs, "segment.index.bytes", &settings.segment_index_bytes);
   ReadInteger(configs, "segment.ms", &settings.segment_ms);
   if (const std::string* ratio = ValidValue(configs, "min.cleanable.dirty.ratio"))
     settings.min_cleanable_dirty_ratio = *ParseConfigDouble(*ratio);

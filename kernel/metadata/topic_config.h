@@ -98,6 +98,7 @@ struct TopicSettings {
   int64_t delete_retention_ms = 86400000;
   int32_t segment_bytes = 1073741824;  // with the next one: a step of retention, and what may wait to be compacted
   int64_t segment_ms = 604800000;
+  int32_t segment_index_bytes = 10485760;
   CompressionType compression = CompressionType::kProducer;
   int32_t gzip_level = -1;  // zlib's own default
   int32_t lz4_level = 9;

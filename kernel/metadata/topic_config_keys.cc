@@ -248,8 +248,9 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      ConfigType::kInt,
      "10485760",
      "log.index.size.max.bytes",
-     kNoEffect,
-     "Largest size of a segment's offset index.",
+     kHonoured,
+     "A segment also ends where Kafka's indexes of this size would be full. They take 12 bytes for each 4 KiB of "
+     "records, or for each larger batch.",
      {},
      4},
     {"segment.jitter.ms",
@@ -265,7 +266,7 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
      "604800000",
      "log.roll.ms",
      kHonoured,
-     "The longest time that a segment spans. Also how old the end of a compacted partition may be before it is "
+     "The longest time that a segment spans. Also how long the end of a compacted partition waits before it is "
      "compacted.",
      {},
      1},

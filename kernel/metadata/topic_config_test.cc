@@ -92,6 +92,7 @@ TEST(CheckTopicConfig, AcceptsWhatIsHonoured) {
                                                         {"delete.retention.ms", "0"},
                                                         {"min.cleanable.dirty.ratio", "0.1"},
                                                         {"segment.bytes", "52428800"},
+                                                        {"segment.index.bytes", "1000"},
                                                         {"segment.ms", "600000"}}) {
     const Status status = CheckTopicConfig(name, value);
     EXPECT_TRUE(status.ok()) << name << '=' << value;
@@ -100,8 +101,7 @@ TEST(CheckTopicConfig, AcceptsWhatIsHonoured) {
 
 // Tuning of files that Kafka's own Streams, Connect and tools set at the creation of topics: those topics come to be.
 TEST(CheckTopicConfig, AcceptsHintsThatHaveNoEffectHere) {
-  for (const auto& [name, value] : std::vector<std::pair<const char*, const char*>>{{"segment.index.bytes", "1000"},
-                                                                                    {"segment.jitter.ms", "5"},
+  for (const auto& [name, value] : std::vector<std::pair<const char*, const char*>>{{"segment.jitter.ms", "5"},
                                                                                     {"index.interval.bytes", "1"},
                                                                                     {"file.delete.delay.ms", "0"},
                                                                                     {"flush.messages", "1"},

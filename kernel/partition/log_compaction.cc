@@ -81,7 +81,8 @@ void LogCompaction::StartOver() {
 
 // With its own time: those who restart more often than a lag lasts would else never compact.
 void LogCompaction::BeginWith(const Entry& oldest) {
-  progress_.dirty_since = std::min(context_.AgreedNow(), WallTime(std::chrono::milliseconds(oldest.max_timestamp)));
+  first_seen_ = context_.AgreedNow();
+  progress_.dirty_since = std::min(first_seen_, WallTime(std::chrono::milliseconds(oldest.max_timestamp)));
 }
 
 void LogCompaction::FindOldest() {
@@ -184,8 +185,11 @@ double LogCompaction::Urgency() {
   const uint64_t log_bytes = replica_.log_bytes();
   if (!progress_.dirty_since && progress_.DirtyBytes(log_bytes) > 0) FindOldest();
   if (progress_.dirty_since > now) progress_.dirty_since = now;  // the clock may have been ahead
-  const double urgency = progress_.Urgency(settings_, log_bytes, now);
+  first_seen_ = std::min(first_seen_, now);
+  double urgency = progress_.Urgency(settings_, log_bytes, now);
   overdue_ = urgency > 1;
+  if (!overdue_ && progress_.dirty_since && IsOpenSegment(*progress_.dirty_since, progress_.DirtyBytes(log_bytes), now))
+    urgency = 0;
   goal_ = replica_.applied().index + 1;
   const bool tombstones_can_go = TombstonesCanGo(now);
   if (urgency > 0) return urgency;
@@ -322,8 +326,18 @@ bool LogCompaction::AddKeysOf(const Entry& entry) {
 bool LogCompaction::BeginsOpenSegment(const Entry& entry) {
   if (!pass_->segments || !pass_->segments->Add(entry, settings_)) return false;
   const uint64_t rest = pass_->dirty_bytes - std::min(pass_->dirty_bytes, pass_->new_bytes);
-  const int64_t age_ms = pass_->now.time_since_epoch().count() - entry.max_timestamp;
-  return entry.meta.index >= wanted_ && std::cmp_less(rest, settings_.segment_bytes) && age_ms < settings_.segment_ms;
+  const WallTime timestamp{std::chrono::milliseconds(entry.max_timestamp)};
+  return entry.meta.index >= wanted_ && IsOpenSegment(timestamp, rest, pass_->now);
+}
+
+// Whether the last `bytes` of the log form one segment that can still grow. As with Kafka, its span lies between its
+// records. Producers choose their timestamps, so its wait for segment.ms begins no earlier than its append.
+bool LogCompaction::IsOpenSegment(WallTime first_timestamp, uint64_t bytes, WallTime now) const {
+  const WallTime newest{std::chrono::milliseconds(context_.retention.segments.newest_timestamp())};
+  const WallTime appended = std::max({first_timestamp, first_seen_, progress_.dirty_since.value_or(WallTime())});
+  const auto segment_time = std::chrono::milliseconds(settings_.segment_ms);
+  return std::cmp_less(bytes, settings_.segment_bytes) && std::min(newest, now) - first_timestamp <= segment_time &&
+         now - appended < segment_time;
 }
 
 // --- without what is older

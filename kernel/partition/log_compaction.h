@@ -104,6 +104,7 @@ class LogCompaction {
   void AddKeysOf(const std::vector<log::Entry>& entries);
   bool AddKeysOf(const log::Entry& entry);
   bool BeginsOpenSegment(const log::Entry& entry);
+  bool IsOpenSegment(WallTime first_timestamp, uint64_t bytes, WallTime now) const;
   bool BeginRewriting();
   void Compact() { Read(&LogCompaction::CompactAll); }
   void CompactAll(const std::vector<log::Entry>& entries);
@@ -130,6 +131,7 @@ class LogCompaction {
   LogIndex goal_;         // the end of the pass that Urgency has found due
   bool overdue_ = false;  // by max.compaction.lag.ms
   WallTime last_pass_;
+  WallTime first_seen_;  // when the oldest record was appended or found, if there was no progress to go on from
   TombstoneHorizon horizon_;
   LogIndex wanted_;         // another replica waits until the entries before it are compacted here
   Offset archived_stable_;  // the transactions before it have their markers in the archives of all their partitions

@@ -8,6 +8,22 @@
 #include "kernel/records/batch.h"
 
 namespace chronik::partition {
+namespace {
+
+// Kafka's time index is the first to be full. It gains an entry for each 4 KiB, but at most one for each batch. The
+// segment's batches are taken to be as large as the next one.
+uint64_t IndexedBytesMax(const metadata::TopicSettings& settings, uint64_t batch_bytes) {
+  constexpr uint64_t kIndexEntryBytes = 12;
+  constexpr uint64_t kIndexIntervalBytes = 4096;
+  return static_cast<uint64_t>(settings.segment_index_bytes) / kIndexEntryBytes *
+         std::max(kIndexIntervalBytes, batch_bytes);
+}
+
+}  // namespace
+
+int64_t SegmentSpanMs(const metadata::TopicSettings& settings) {
+  return settings.compact ? std::min(settings.segment_ms, settings.max_compaction_lag_ms) : settings.segment_ms;
+}
 
 bool HasRecords(const log::Entry& entry) {
   return entry.meta.kind == raft::EntryKind::kData && entry.meta.bytes > records::kBatchHeaderBytes;
@@ -45,8 +61,10 @@ bool Segments::Add(const log::Entry& entry, const metadata::TopicSettings& setti
 }
 
 bool Segments::Fits(const log::Entry& batch, const metadata::TopicSettings& settings) const {
-  return open_since_ && std::cmp_less_equal(segments_.back().bytes + batch.meta.bytes, settings.segment_bytes) &&
-         std::max<int64_t>(batch.max_timestamp, 0) - *open_since_ <= settings.segment_ms;
+  if (!open_since_) return false;
+  const uint64_t bytes = segments_.back().bytes + batch.meta.bytes;
+  return std::cmp_less_equal(bytes, settings.segment_bytes) && bytes <= IndexedBytesMax(settings, batch.meta.bytes) &&
+         std::max<int64_t>(batch.max_timestamp, 0) - *open_since_ <= SegmentSpanMs(settings);
 }
 
 void Segments::NotePolicy(const metadata::TopicSettings& settings) {

@@ -2,8 +2,8 @@
 // The segments into which Kafka would have divided a partition's log. Pure.
 //
 // They are the steps of retention, and have nothing to do with the files of a log store. A batch begins the next
-// segment if it would exceed segment.bytes, or if its timestamp is more than segment.ms after that of the segment's
-// first batch. A bound never moves once it is set.
+// segment if it would exceed segment.bytes or segment.index.bytes, or if its timestamp is more than SegmentSpanMs after
+// that of the segment's first batch. A bound never moves once it is set.
 //
 // The segments cover a suffix of the log. Older records have none, such as those from before cluster version 5.
 #pragma once
@@ -22,6 +22,9 @@ namespace chronik::partition {
 
 // Whether an entry has records, and so a timestamp. Compaction leaves gaps and empty batches, whose age is unknown.
 bool HasRecords(const log::Entry& entry);
+
+// segment.ms; for a compacted topic, at most max.compaction.lag.ms.
+int64_t SegmentSpanMs(const metadata::TopicSettings& settings);
 
 // Compaction and DeleteRecords leave `bytes` and `max_timestamp` as they are, so both are upper bounds.
 struct Segment {
@@ -48,6 +51,8 @@ class Segments {
   void DropBefore(Offset offset);
 
   bool empty() const { return segments_.empty(); }
+  // Of the last segment; -1 if there is none.
+  int64_t newest_timestamp() const { return empty() ? -1 : segments_.back().max_timestamp; }
   std::optional<Segment> Holding(Offset offset) const;
   // The beginning of the segment that holds `offset`, or the end of the last one. Empty before the first segment.
   std::optional<Offset> RoundDown(Offset offset) const;

@@ -114,6 +114,16 @@ TEST_F(SegmentsTest, TheirNumberIsBounded) {
   EXPECT_EQ(segments_.BytesAfter(Offset(0)), 1000U) << "a log that is only compacted needs no closed segment";
 }
 
+TEST_F(SegmentsTest, ASegmentEndsWithAFullIndexAndAfterTheCompactionLag) {
+  settings_ = {.max_compaction_lag_ms = 10, .segment_index_bytes = 24};
+  EXPECT_FALSE(Add(4096, 0));
+  EXPECT_FALSE(Add(4096, 20)) << "the lag concerns only compacted topics";
+  EXPECT_TRUE(Add(100, 20));
+  settings_.compact = true;
+  EXPECT_FALSE(Add(100, 30));
+  EXPECT_TRUE(Add(100, 31));
+}
+
 TEST_F(SegmentsTest, ACheckpointKeepsThem) {
   const Bytes state = Bytes::Copy(AsBytes("\1rest"));
   EXPECT_EQ(PrependRetentionState({}, state).text(), state.text());

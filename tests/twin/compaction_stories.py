@@ -110,17 +110,17 @@ def recent_updates(s):
 
 @story()
 def quiet_table(s):
-    """Nobody writes to a table any more, and its last segment is older than segment.ms. Only chronik compacts that
+    """Nobody writes to a table any more, and its last segment has waited for segment.ms. Only chronik compacts that
     segment. A new reader and a paused one build the same table, and min.compaction.lag.ms spares every update."""
-    configs = {"segment.ms": 24 * HOUR, "retention.ms": -1}
+    configs = {"segment.ms": 1000, "retention.ms": -1}
     plain, spared = (s.topic(suffix, configs=configs | {"min.cleanable.dirty.ratio": 0.01} | more)
                      for suffix, more in (("plain", {}), ("spared", {"min.compaction.lag.ms": 72 * HOUR})))
     keys, writer, kind = draw_keys(s), Writer(s), draw_reader(s)
-    deleted = s.random.sample(keys, len(keys) // 3)
+    deleted, written = s.random.sample(keys, len(keys) // 3), s.hours_ago(50)
     for topic in (spared, plain):
-        writer.write(topic, [(key, OLD) for key in keys], timestamp=s.hours_ago(50))
-        writer.write(topic, [(key, b"new") for key in keys], timestamp=s.hours_ago(49))
-        writer.write(topic, [(key, None) for key in deleted], timestamp=s.hours_ago(48))
+        writer.write(topic, [(key, OLD) for key in keys], timestamp=written)
+        writer.write(topic, [(key, b"new") for key in keys], timestamp=written)
+        writer.write(topic, [(key, None) for key in deleted], timestamp=written)
         s.control.configure(topic, {"cleanup.policy": "compact"})
     reset_group(s, plain, s.random.randint(0, len(keys)))
     s.await_retention_check(plain)
@@ -129,6 +129,19 @@ def quiet_table(s):
     s.note("table of a new reader", table_of(read_all(s, plain)))
     s.note("table of the paused reader", table_of(resume_group(s, plain, kind)))
     s.note("spared updates", summary(read_all(s, spared)))
+
+
+@story()
+def backfill(s):
+    """A job fills a new table with the updates of a day long past. A reader that starts after it gets every update."""
+    topic = s.topic("table", configs={"cleanup.policy": "compact", "min.cleanable.dirty.ratio": 0.01})
+    keys, writer = draw_keys(s), Writer(s)
+    for value, age in ((OLD, 720), (b"newer", 710), (b"newest", 700)):
+        writer.write(topic, [(key, value) for key in keys], timestamp=s.hours_ago(age))
+    witness = table_topic(s, "compact")  # the cleaner has had its look once this one is compacted
+    writer.write(witness, [(b"key", OLD), (b"key", b"new")])
+    await_compaction(s, witness)
+    s.note("updates", summary(read_all(s, topic)))
 
 
 @story()
