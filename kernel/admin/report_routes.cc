@@ -52,6 +52,9 @@ std::string RenderGroups(const model::GroupsReport& report) {
     row["type"] = group.type;
     row["state"] = group.state;
     row["coordinator"] = Number(group.coordinator);
+    for (const model::TopicLag& lag : group.topics) {
+      if (lag.missed > 0) row["missed_records"][lag.topic] = Json::UInt64{lag.missed};
+    }
   }
   return Text(out);
 }

@@ -35,9 +35,17 @@ Callback<std::vector<LogBoundsResponse>> MergeInto(Callback<LogBoundsResponse> d
     for (LogBoundsResponse& part : parts) {
       all.starts.offsets.merge(part.starts.offsets);
       all.ends.offsets.merge(part.ends.offsets);
+      all.hidden.merge(part.hidden);
     }
     done(std::move(all));
   };
+}
+
+GroupsReport WithoutMissed(GroupsReport report) {
+  for (model::GroupReport& group : report.groups) {
+    for (model::TopicLag& lag : group.topics) lag.missed = 0;
+  }
+  return report;
 }
 
 }  // namespace
@@ -46,7 +54,9 @@ GroupReporter::GroupReporter(controller::Context& context, GroupRouter& router) 
   cluster::Serve<cluster::Empty, GroupsReport>(
       context.calls, cluster::Method::kGroupLags, [this](NodeId, cluster::Empty, auto respond) {
         NameActivity("status");
-        DescribeOwn([respond = std::move(respond)](GroupsReport report) mutable { respond(std::move(report)); });
+        DescribeOwn([sends_missed = SendsMissed(), respond = std::move(respond)](GroupsReport report) mutable {
+          respond(sends_missed ? std::move(report) : WithoutMissed(std::move(report)));
+        });
       });
   cluster::Serve<HighWatermarksRequest, HighWatermarksResponse>(
       context.calls, cluster::Method::kHighWatermarks,
@@ -60,6 +70,10 @@ GroupReporter::GroupReporter(controller::Context& context, GroupRouter& router) 
                                                   NameActivity("status");
                                                   ReadBounds(request.groups, std::move(respond));
                                                 });
+}
+
+bool GroupReporter::SendsMissed() const {
+  return context_.state().image->cluster_version() >= metadata::kMissedRecordsVersion;
 }
 
 void GroupReporter::DescribeOwn(Callback<GroupsReport> done) {
@@ -108,16 +122,20 @@ void GroupReporter::AskLeader(NodeId leader, const std::vector<GroupId>& groups,
 void GroupReporter::ReadBounds(const std::vector<GroupId>& groups, Callback<Bounds> done) {
   GatherAll<Bounds>(context_.shards.size(), MergeInto(std::move(done)), [&](size_t i, Callback<Bounds> slot) {
     const partition::ShardState& shard = context_.shards.at(ShardId(i));
-    CallOn(shard.executor, context_.executor, std::move(slot), [&shard, groups](auto answer) {
-      Bounds found;
-      for (const GroupId group : groups) {
-        const partition::Partition* const partition = shard.Find(group);
-        if (partition == nullptr || !partition->replica().is_ready()) continue;
-        found.starts.offsets[group] = partition->context().log_start_offset();
-        found.ends.offsets[group] = partition->replica().high_watermark();
-      }
-      answer(std::move(found));
-    });
+    CallOn(shard.executor, context_.executor, std::move(slot),
+           [&shard, groups, with_hidden = SendsMissed()](auto answer) {
+             Bounds found;
+             for (const GroupId group : groups) {
+               const partition::Partition* const partition = shard.Find(group);
+               if (partition == nullptr || !partition->replica().is_ready()) continue;
+               found.starts.offsets[group] = partition->context().log_start_offset();
+               found.ends.offsets[group] = partition->replica().high_watermark();
+               const records::HiddenOffsets& hidden = partition->context().retention.hidden;
+               if (with_hidden && !hidden.empty() && found.starts.offsets[group] > Offset(0))
+                 found.hidden[group] = hidden;
+             }
+             answer(std::move(found));
+           });
   });
 }
 

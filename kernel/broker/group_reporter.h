@@ -28,6 +28,7 @@ class GroupReporter {
  private:
   using Bounds = cluster::LogBoundsResponse;
 
+  bool SendsMissed() const;
   void AskLeader(NodeId leader, const std::vector<GroupId>& groups, Callback<Bounds> done);
   void ReadBounds(const std::vector<GroupId>& groups, Callback<Bounds> done);
 

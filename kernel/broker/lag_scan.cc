@@ -21,6 +21,12 @@ std::vector<model::TopicLag> SumShares(const groups::ShareOffsetsReply& reply) {
   return topics;
 }
 
+uint64_t RecordsDeletedFrom(const LagScan::Bounds& bounds, GroupId partition, Offset from, Offset start) {
+  const auto hidden = bounds.hidden.find(partition);
+  if (hidden != bounds.hidden.end()) return hidden->second.RecordsIn(from, start);
+  return static_cast<uint64_t>(std::max<int64_t>(0, start - from));
+}
+
 // Deleted records wait for nobody. Without a commit the lag is unknown, because the consumer may have begun anywhere.
 void AddPartition(const LagScan::Bounds& bounds, GroupId partition, int64_t committed, model::TopicLag& lag) {
   const auto end = bounds.ends.offsets.find(partition);
@@ -32,7 +38,7 @@ void AddPartition(const LagScan::Bounds& bounds, GroupId partition, int64_t comm
   const auto unread = static_cast<uint64_t>(std::max<int64_t>(0, end->second.value - std::max(start, committed)));
   if (committed >= 0) {
     lag.records += unread;
-    lag.missed += static_cast<uint64_t>(std::max<int64_t>(0, start - committed));
+    lag.missed += RecordsDeletedFrom(bounds, partition, Offset(committed), Offset(start));
   } else if (unread > 0) {
     lag.uncommitted += unread;
     lag.complete = false;
@@ -68,6 +74,7 @@ void LagScan::Visit(size_t list, size_t item) {
   if (!topic || static_cast<size_t>(at.partition) >= topic->partitions.size()) return;
   std::vector<model::TopicLag>& topics = sums_->report.groups[list].topics;
   if (topics.empty() || topics.back().topic != at.topic) topics.push_back({at.topic});
+  topics.back().missed += at.missed;
   const GroupId partition = topic->partitions[static_cast<size_t>(at.partition)].group;
   const NodeId leader = state_.leader(partition).leader;
   if (!state_.IsAlive(leader)) {

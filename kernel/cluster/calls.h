@@ -76,6 +76,7 @@ enum class Topic : uint8_t {
   kEndWait = 16,         // see FloorExchange::EndWait; a FailoverRequest
   kValidatorHint = 17,   // a validator of the sender has a hint for the receiver's validator of the same name
   kStatusWanted = 18,    // the sender has connected, and lacks the receiver's kStatus
+  kOverrun = 19,         // the sender has refused a fetch of deleted records; an Overrun
 };
 
 class Calls {

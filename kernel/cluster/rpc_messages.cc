@@ -177,11 +177,31 @@ void Read(WireReader& in, HighWatermarksResponse& message) {
 void Write(WireWriter& out, const LogBoundsResponse& message) {
   Write(out, message.starts);
   Write(out, message.ends);
+  for (const auto& [group, hidden] : message.hidden) {
+    out.PutVarint(group.value);
+    hidden.Encode(out);
+  }
 }
 
 void Read(WireReader& in, LogBoundsResponse& message) {
   Read(in, message.starts);
   Read(in, message.ends);
+  while (in.ok() && in.left() > 0) {
+    const GroupId group(in.TakeVarint());
+    message.hidden[group] = records::HiddenOffsets::Decode(in);
+  }
+}
+
+void Write(WireWriter& out, const Overrun& message) {
+  out.Put(message.topic);
+  out.Put(message.partition);
+  out.Put(message.offset);
+  out.Put(message.log_start);
+  out.Put(message.records);
+}
+
+void Read(WireReader& in, Overrun& message) {
+  message = {in.TakeTopicId(), in.Take<int32_t>(), in.TakeId<Offset>(), in.TakeId<Offset>(), in.Take<uint64_t>()};
 }
 
 void Write(WireWriter& out, const LogReportsRequest& message) {
@@ -241,6 +261,13 @@ void Write(WireWriter& out, const model::GroupsReport& message) {
       for (const uint64_t count : {lag.locks, lag.redelivered, lag.given_up}) out.PutVarint(count);
     }
   }
+  const auto has_missed = [](const model::GroupReport& group) {
+    return std::ranges::any_of(group.topics, [](const model::TopicLag& lag) { return lag.missed > 0; });
+  };
+  if (std::ranges::none_of(message.groups, has_missed)) return;
+  for (const model::GroupReport& group : message.groups) {
+    for (const model::TopicLag& lag : group.topics) out.PutVarint(lag.missed);
+  }
 }
 
 void Read(WireReader& in, model::GroupsReport& message) {
@@ -255,6 +282,10 @@ void Read(WireReader& in, model::GroupsReport& message) {
       model::TopicLag& lag = group.topics.back();
       for (uint64_t* count : {&lag.locks, &lag.redelivered, &lag.given_up}) *count = in.TakeVarint();
     }
+  }
+  if (in.left() == 0) return;
+  for (model::GroupReport& group : message.groups) {
+    for (model::TopicLag& lag : group.topics) lag.missed = in.TakeVarint();
   }
 }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "kernel/base/bytes.h"
+#include "kernel/base/overrun.h"
 #include "kernel/base/result.h"
 #include "kernel/base/wire.h"
 #include "kernel/model/datacenters.h"
@@ -25,6 +26,7 @@
 #include "kernel/model/vitals.h"
 #include "kernel/raft/floor.h"
 #include "kernel/raft/types.h"
+#include "kernel/records/hidden_offsets.h"
 
 namespace chronik::cluster {
 
@@ -71,6 +73,7 @@ struct HighWatermarksResponse {
 struct LogBoundsResponse {
   HighWatermarksResponse starts;
   HighWatermarksResponse ends;
+  std::map<GroupId, records::HiddenOffsets> hidden = {};  // from cluster version 6 on, of logs that have been cut
 };
 
 struct LogReportsRequest {
@@ -159,6 +162,7 @@ CHRONIK_RPC_MESSAGE(WriteMarkersResponse);
 CHRONIK_RPC_MESSAGE(HighWatermarksRequest);
 CHRONIK_RPC_MESSAGE(HighWatermarksResponse);
 CHRONIK_RPC_MESSAGE(LogBoundsResponse);
+CHRONIK_RPC_MESSAGE(Overrun);
 CHRONIK_RPC_MESSAGE(LogReportsRequest);
 CHRONIK_RPC_MESSAGE(LogReportsResponse);
 CHRONIK_RPC_MESSAGE(FailoverRequest);

@@ -38,7 +38,7 @@ class TestTransport {
 
   void Cut(NodeId a, NodeId b);
   void Heal(NodeId a, NodeId b);
-  void Flap(NodeId who, NodeId other);  // only `who` sees their link go down and come back
+  void Flap(NodeId who, NodeId other);          // only `who` sees their link go down and come back
   void FillQueues(bool full) { full_ = full; }  // every send finds the queue full
 
   // Sees every frame before it arrives, and may change it.

@@ -356,7 +356,8 @@ Specs GroupOptions() {
        .fills = {&groups::Options::max_session_timeout}},
       {.section = "groups", .key = "offsets_retention", .type = kDuration, .default_text = "168h",
        .range = "1m..876000h",
-       .doc = "How long the committed offsets of a group without members are kept.",
+       .doc = "How long the committed offsets of a group without members are kept. Unless it is set, they also stay "
+              "for as long as their topic keeps a record.",
        .scope = Scope::kCluster, .kafka_names = {"offsets.retention.minutes"},
        .fills = {&groups::Options::offsets_retention}},
       {.section = "groups", .key = "consumer_protocol", .type = kBool, .default_text = "true", .range = "",

@@ -7,6 +7,7 @@ namespace chronik::coordinator {
 
 Coordinators::Coordinators(controller::Controller& controller, partition::TransactionMarkers* marker_writer)
     : controller_(controller),
+      overruns_(controller.context()),
       groups_(controller, controller.context().settings.offsets_topic_partitions),
       transactions_(controller, controller.context().settings.transactions_topic_partitions),
       markers_(controller, groups_, marker_writer),
@@ -18,8 +19,10 @@ Coordinators::Coordinators(controller::Controller& controller, partition::Transa
 void Coordinators::OnOpening(partition::Partition& partition) {
   const GroupId group = partition.context().ref.group;
   const partition::ShardState& shard = controller_.context().shards.of(group);
-  if (partition.context().topic == kOffsetsTopic)
-    groups_.Add(group, std::make_shared<GroupHost>(controller_, features_, shard, PartitionLog(partition)));
+  if (partition.context().topic == kOffsetsTopic) {
+    groups_.Add(group, std::make_shared<GroupHost>(controller_, features_, overruns_.on(shard.id), shard,
+                                                   PartitionLog(partition)));
+  }
   if (partition.context().topic == kTransactionsTopic)
     transactions_.Add(group, std::make_shared<TxnHost>(controller_, markers_, shard, PartitionLog(partition)));
 }

@@ -5,6 +5,7 @@
 
 #include "kernel/coordinator/group_host.h"
 #include "kernel/coordinator/marker_channel.h"
+#include "kernel/coordinator/overrun_exchange.h"
 #include "kernel/coordinator/router.h"
 #include "kernel/coordinator/txn_host.h"
 #include "kernel/coordinator/txn_verifier.h"
@@ -26,6 +27,7 @@ class Coordinators final : public partition::PartitionEvents {
   void OnClosing(GroupId group) override;
   void OnReady(GroupId group) override;
   void OnLeadershipLost(GroupId group) override;
+  void OnOverrun(const Overrun& overrun) override { overruns_.Announce(overrun); }
 
   // On that shard. Requests that wait in its coordinators get kNotCoordinator.
   void Stop(ShardId shard);
@@ -41,6 +43,7 @@ class Coordinators final : public partition::PartitionEvents {
 
   controller::Controller& controller_;
   GroupFeatures features_;
+  OverrunExchange overruns_;
   Router<GroupHost> groups_;
   Router<TxnHost> transactions_;
   MarkerChannel markers_;

@@ -71,6 +71,15 @@ bool AsksForRestoredOffsets(const groups::Request& request, const metadata::Meta
   });
 }
 
+bool AsksBeyondKnownPartitions(const groups::Request& request, const metadata::MetadataImage& image) {
+  const auto* const fetch = std::get_if<groups::OffsetFetch>(&request);
+  if (fetch == nullptr || !fetch->topics) return false;
+  return std::ranges::any_of(*fetch->topics, [&image](const groups::OffsetFetch::Topic& asked) {
+    const metadata::TopicPtr topic = image.FindTopic(asked.name);
+    return topic && !asked.partitions.empty() && std::ranges::max(asked.partitions) >= std::ssize(topic->partitions);
+  });
+}
+
 // Leaves out the partitions that this node's metadata does not have yet.
 groups::LogsShortened KnownLosses(const controller::ClusterState& state) {
   groups::LogsShortened known;
@@ -86,14 +95,14 @@ groups::LogsShortened KnownLosses(const controller::ClusterState& state) {
 }  // namespace
 
 GroupHost::GroupHost(controller::Controller& controller, const GroupFeatures& features,
-                     const partition::ShardState& shard, PartitionLog partition)
+                     const groups::Overruns& overruns, const partition::ShardState& shard, PartitionLog partition)
     : CoordinatorRuntime(shard.executor, partition,
                          RecentTombstones::BytesFor(controller.context().settings.groups.max_total_bytes,
                                                     controller.context().settings.offsets_topic_partitions)),
       controller_(controller),
       features_(features),
       shard_(shard.id),
-      topics_(controller.state(shard.id).image),
+      topics_(controller.context(), shard.id, overruns),
       seed_(controller.context().environment.random_seed(partition.ref().group)) {}
 
 CoordinatorReplay GroupHost::CreateCoordinator() {
@@ -181,6 +190,8 @@ void GroupHost::Serve(groups::Request request, Callback<groups::Response> done) 
   if (!serving() || enqueued() != appended) return Ask(std::move(request), std::move(done));
   if (AsksForRestoredOffsets(request, *controller_.state(shard_).image))
     return done(groups::Refused(request, GroupError::kCoordinatorLoadInProgress));
+  if (AsksBeyondKnownPartitions(request, *controller_.state(shard_).image))
+    return FetchWithCurrentMetadata(std::move(request), std::move(done));
   const auto* const commit = std::get_if<groups::TxnOffsetCommit>(&request);
   if (commit == nullptr) return Admit(request, std::move(done));
   partition_->VerifyTransaction(
@@ -193,6 +204,16 @@ void GroupHost::Serve(groups::Request request, Callback<groups::Response> done) 
         // A queued marker would end the transaction that was verified.
         appends_.empty() ? Admit(request, std::move(done)) : Ask(std::move(request), std::move(done));
       });
+}
+
+// The client may have learnt of an added partition from another node, and must not be told that it has no offset.
+void GroupHost::FetchWithCurrentMetadata(groups::Request request, Callback<groups::Response> done) {
+  controller_.CatchUpWithMetadata(shard_, [this, loaded = StillLoaded(), request = std::move(request),
+                                           done = std::move(done)](const Status& caught_up) mutable {
+    if (!loaded()) return done(groups::Refused(request, GroupError::kNotCoordinator));
+    if (!caught_up.ok()) return done(groups::Refused(request, GroupError::kCoordinatorLoadInProgress));
+    Admit(request, std::move(done));
+  });
 }
 
 // Members come and go too often. The kernel cannot tell them from groups in the records of a feature's groups.

@@ -34,8 +34,8 @@ struct GroupTraits {
 
 class GroupHost final : public CoordinatorRuntime<GroupTraits> {
  public:
-  GroupHost(controller::Controller& controller, const GroupFeatures& features, const partition::ShardState& shard,
-            PartitionLog partition);
+  GroupHost(controller::Controller& controller, const GroupFeatures& features, const groups::Overruns& overruns,
+            const partition::ShardState& shard, PartitionLog partition);
 
   void OnTopicDeleted(const std::string& name, const TopicId& id);
   // ClusterState::losses has changed.
@@ -55,6 +55,7 @@ class GroupHost final : public CoordinatorRuntime<GroupTraits> {
   void Hold(groups::Output& output) override;
   void Abandon(groups::GroupError code, groups::Output& output) override { coordinator_->Abandon(code, &output); }
 
+  void FetchWithCurrentMetadata(groups::Request request, Callback<groups::Response> done);
   bool ApplyLosses();
   void DropOrphans();
   void SendOrders(groups::ShareOffsetsReply reply, Callback<groups::Response> done);

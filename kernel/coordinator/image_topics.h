@@ -7,7 +7,9 @@
 #include <string_view>
 #include <vector>
 
+#include "kernel/controller/context.h"
 #include "kernel/groups/coordinator.h"
+#include "kernel/groups/overruns.h"
 #include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/image.h"
 #include "kernel/metadata/link_claims.h"
@@ -16,8 +18,9 @@ namespace chronik::coordinator {
 
 class ImageTopics final : public groups::Topics {
  public:
-  // Follows `image` as it is replaced.
-  explicit ImageTopics(const metadata::ImagePtr& image) : image_(image) {}
+  // Follows the shard's image as it is replaced.
+  ImageTopics(const controller::Context& context, ShardId shard, const groups::Overruns& overruns)
+      : context_(context), image_(context.states[shard.value].image), overruns_(overruns) {}
 
   std::optional<Topic> Find(const std::string& name) const override { return ToTopic(image_->FindTopic(name)); }
   std::optional<Topic> Find(const TopicId& id) const override { return ToTopic(image_->FindTopic(id)); }
@@ -48,13 +51,30 @@ class ImageTopics final : public groups::Topics {
     });
   }
 
+  // A record goes with its segment.
+  groups::Milliseconds RecordLifetime(const std::string& name) const override {
+    const metadata::TopicPtr topic = image_->FindTopic(name);
+    if (!topic) return {};
+    const metadata::TopicSettings settings = context_.topic_defaults.For(*topic, *image_);
+    const bool is_endless = settings.retention_ms < 0 || settings.segment_ms > INT64_MAX - settings.retention_ms;
+    return is_endless ? groups::Milliseconds::max() : groups::Milliseconds(settings.retention_ms + settings.segment_ms);
+  }
+
+  uint64_t RecordsSkipped(const TopicId& topic, int32_t partition, Offset from, Offset to) const override {
+    return overruns_.RecordsSkipped(topic, partition, from, to);
+  }
+
+  bool StoresMissedRecords() const override { return image_->cluster_version() >= metadata::kMissedRecordsVersion; }
+
  private:
   static std::optional<Topic> ToTopic(const metadata::TopicPtr& topic) {
     if (!topic) return std::nullopt;
     return Topic{topic->id, topic->name, static_cast<int32_t>(topic->partitions.size())};
   }
 
+  const controller::Context& context_;
   const metadata::ImagePtr& image_;
+  const groups::Overruns& overruns_;
 };
 
 }  // namespace chronik::coordinator

@@ -71,6 +71,7 @@ void Coordinator::Start(Now now) {
     } else if (GroupType* const type = core_->FindType(group->TypeName())) {
       type->Start(*group);
     }
+    offsets_->Start(*group);
   }
   next_expiry_ = now.mono + core_->options.expiry_interval;
   core_->EndReplay();

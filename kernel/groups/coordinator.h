@@ -32,9 +32,9 @@
 // Not here: rack-aware assignment.
 //
 // Reader's order: request.h, record.h, this file, classic_group.h, classic_protocol.h (joining, leaving, rebalancing),
-// offsets.h, offset_requests.h, lost_records.h, consumer_group.h, consumer_protocol.h, reconcile.h, assignor.h,
-// migration.h, consumer_classic_members.h, share_group.h, group_type.h, feature_group.h, core.h, coordinator.cc,
-// renew.cc.
+// offsets.h, offset_requests.h, added_partitions.h, overruns.h, lost_records.h, consumer_group.h, consumer_protocol.h,
+// reconcile.h, assignor.h, migration.h, consumer_classic_members.h, share_group.h, group_type.h, feature_group.h,
+// core.h, coordinator.cc, renew.cc.
 #pragma once
 
 #include <cstdint>
@@ -119,6 +119,15 @@ class Topics {
   virtual std::vector<Offset> CommonEnds(const std::string& /*name*/, const TopicId& /*old*/) const { return {}; }
   // The group's own config for members of that type of group, if it has one.
   virtual std::optional<Duration> SessionTimeoutOf(const std::string& group, std::string_view type) const = 0;
+  // The longest time for which the topic keeps a record.
+  virtual Milliseconds RecordLifetime(const std::string& /*name*/) const { return {}; }
+  // See Overruns::RecordsSkipped.
+  virtual uint64_t RecordsSkipped(const TopicId& /*topic*/, int32_t /*partition*/, Offset /*from*/,
+                                  Offset /*to*/) const {
+    return 0;
+  }
+  // Whether the cluster version allows CommittedOffset::first_partitions and ::missed.
+  virtual bool StoresMissedRecords() const { return false; }
 };
 
 class Core;

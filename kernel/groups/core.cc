@@ -36,6 +36,17 @@ bool Group::IsSubscribedTo(const std::string& topic) const {
                     state);
 }
 
+std::set<std::string> Group::SubscribedTopics() const {
+  if (!HasMembers()) return {};
+  if (const auto* const classic = std::get_if<ClassicGroup>(&state)) return classic->topics;
+  if (feature() != nullptr) return feature()->SubscribedTopics();
+  std::set<std::string> topics;
+  if (const auto* const consumer = std::get_if<ConsumerGroup>(&state)) {
+    for (const auto& [id, member] : consumer->members) topics.merge(consumer->SubscribedTopics(member));
+  }
+  return topics;
+}
+
 bool Group::IsNothing() const {
   const auto* classic = std::get_if<ClassicGroup>(&state);
   return classic != nullptr && classic->state == ClassicState::kEmpty && classic->generation == 0 &&

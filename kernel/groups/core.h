@@ -36,6 +36,7 @@ struct Group {
   uint64_t last_append = 0;  // sequence
   uint64_t renewed = 0;      // the order of the record that last told all of its membership
   std::optional<Instant> wake;
+  WallTime last_used;        // when the expiry of offsets last found members
   size_t counted_bytes = 0;  // in Options::total_bytes
 
   ClassicGroup* classic() { return std::get_if<ClassicGroup>(&state); }
@@ -45,7 +46,8 @@ struct Group {
   std::string_view TypeName() const;  // one of kGroupTypes
   bool HasMembers() const;
   bool IsSubscribedTo(const std::string& topic) const;
-  size_t bytes() const;  // of memory, about
+  std::set<std::string> SubscribedTopics() const;  // empty if the members' protocol does not tell
+  size_t bytes() const;                            // of memory, about
   // Neither durable nor of use to anybody: a name that was asked for.
   bool IsNothing() const;
 };

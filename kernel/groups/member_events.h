@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The events that explain why a group rebalances.
+// The events that explain why a group rebalances, and what it has missed.
 #pragma once
 
 #include <chrono>
@@ -16,6 +16,7 @@ inline constexpr EventKind kMemberLeft{"group", "member_left"};
 inline constexpr EventKind kMemberTimedOut{"group", "member_timed_out"};
 inline constexpr EventKind kMemberRemoved{"group", "member_removed"};
 inline constexpr EventKind kRebalanced{"group", "rebalanced"};
+inline constexpr EventKind kRecordsMissed{"group", "records_missed"};
 
 inline std::string TextOf(Duration timeout) { return std::to_string(timeout / std::chrono::milliseconds(1)) + " ms"; }
 

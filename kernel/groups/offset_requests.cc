@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "kernel/groups/added_partitions.h"
 #include "kernel/groups/copied_offset.h"
 #include "kernel/groups/state_memory.h"
 
@@ -36,6 +37,10 @@ bool HasMemoryFor(const Core& core, const GroupOffsets& offsets, const Partition
 }
 
 }  // namespace
+
+void OffsetRequests::Start(Group& group) {
+  if (group.share() == nullptr) NoteAllReading(group, topics_);
+}
 
 // ---- commit ----
 
@@ -81,6 +86,27 @@ GroupError OffsetRequests::Check(const OffsetCommit& request, bool transactional
   return CheckEpoch(*group->consumer(), request.member, request.generation);
 }
 
+// Gives a new offset what the group knows of the partition's past, and counts the deleted records that it jumps over.
+void OffsetRequests::AddHistory(Group& group, const PartitionName& partition, CommittedOffset& offset) {
+  const GroupOffsets::FirstSight* const first = group.offsets.FirstSightOf(partition.first);
+  if (first == nullptr || offset.topic != first->topic) return;
+  const GroupOffsets::Entry* old = group.offsets.Find(partition);
+  if (old != nullptr && old->value.topic.value_or(first->topic) != first->topic) old = nullptr;
+  const Offset from(old != nullptr ? old->value.offset : partition.second >= first->partitions ? 0 : -1);
+  const uint64_t skipped = from < Offset(0) || offset.copied
+                               ? 0
+                               : topics_.RecordsSkipped(first->topic, partition.second, from, Offset(offset.offset));
+  if (skipped > 0) {
+    core_.Note(kRecordsMissed, group,
+               std::to_string(skipped) + " records of " + partition.first + "-" + std::to_string(partition.second) +
+                   " were deleted before the group read them; it went from offset " + std::to_string(from.value) +
+                   " to " + std::to_string(offset.offset));
+  }
+  if (!topics_.StoresMissedRecords()) return;
+  offset.first_partitions = first->partitions;
+  offset.missed = (old != nullptr ? old->value.missed : 0) + skipped;
+}
+
 GroupError OffsetRequests::PutOne(const OffsetCommit& request, const OffsetCommit::Topic& topic,
                                   const OffsetCommit::Partition& partition, Group& group,
                                   const TxnOffsetCommit* transaction) {
@@ -102,6 +128,7 @@ GroupError OffsetRequests::PutOne(const OffsetCommit& request, const OffsetCommi
     offset.leader_epoch = -1;  // its record's version has none, and no topic id
     offset.topic.reset();
   }
+  AddHistory(group, name, offset);
   OffsetRecord record{{request.group, topic.name, partition.partition}, std::move(offset)};
   if (transaction == nullptr) {
     core_.Emit(std::move(record));
@@ -120,6 +147,7 @@ void OffsetRequests::Put(uint64_t token, const OffsetCommit& request, const TxnO
   if (refused == GroupError::kNone && group == nullptr) group = &core_.FindOrMake(request.group);
   OffsetCommitReply reply;
   for (const OffsetCommit::Topic& topic : request.topics) {
+    if (refused == GroupError::kNone) NoteReading(*group, topics_, topic.name);
     for (const OffsetCommit::Partition& partition : topic.partitions) {
       const GroupError error =
           refused != GroupError::kNone ? refused : PutOne(request, topic, partition, *group, transaction);
@@ -148,6 +176,7 @@ void OffsetRequests::Copy(uint64_t token, const CopyOffsets& request) {
     group = &core_.FindOrMake(request.group);
     for (const CopyOffsets::Partition& one : request.partitions) {
       if (!TakesCopy(group->offsets, request, one, group->IsSubscribedTo(one.topic), core_.now.wall, reply)) continue;
+      NoteReading(*group, topics_, one.topic);
       // The source's leader epochs mean nothing here.
       const GroupError error =
           PutOne(commit, {one.topic, {}, one.topic_id}, {one.partition, one.offset, -1, one.metadata}, *group, nullptr);
@@ -171,7 +200,7 @@ namespace {
 
 // `entry` is null if the partition has no committed offset.
 OffsetFetchReply::Partition Lookup(const Group* group, const PartitionName& partition, const std::optional<TopicId>& id,
-                                   bool require_stable, const GroupOffsets::Entry* entry) {
+                                   bool require_stable, const GroupOffsets::Entry* entry, PartitionRange added) {
   OffsetFetchReply::Partition found{partition.first, partition.second, -1, -1, "", GroupError::kNone};
   if (group == nullptr) return found;
   if (require_stable && group->offsets.HasPending(partition)) {
@@ -179,61 +208,53 @@ OffsetFetchReply::Partition Lookup(const Group* group, const PartitionName& part
     return found;
   }
   const bool of_another = entry != nullptr && id && entry->value.topic.value_or(*id) != *id;
-  if (entry == nullptr || of_another) return found;
+  if (entry == nullptr || of_another) {
+    if (added.Contains(partition.second)) found.offset = 0;
+    return found;
+  }
   found.offset = entry->value.offset;
   found.leader_epoch = entry->value.leader_epoch;
   found.metadata = entry->value.metadata;
+  found.missed = entry->value.missed;
   return found;
 }
 
 // Partitions are mostly named in order, so the entry behind the previous one is tried before a search.
-void LookupTopic(const Group* group, const OffsetFetch::Topic& topic, bool require_stable, OffsetFetchReply& reply) {
+void LookupTopic(const Group* group, const Topics& topics, const OffsetFetch::Topic& topic, bool require_stable,
+                 OffsetFetchReply& reply) {
   const GroupOffsets::Entries none;
   const GroupOffsets::Entries& entries = group != nullptr ? group->offsets.committed() : none;
+  const PartitionRange added =
+      group != nullptr ? AddedPartitions(group->offsets, topics, topic.name) : PartitionRange();
   auto next = entries.end();
   PartitionName name{topic.name, 0};
   for (const int32_t partition : topic.partitions) {
     name.second = partition;
     if (next == entries.end() || next->first != name) next = entries.find(name);
     const GroupOffsets::Entry* const entry = next != entries.end() ? &(next++)->second : nullptr;
-    reply.partitions.push_back(Lookup(group, name, topic.id, require_stable, entry));
+    reply.partitions.push_back(Lookup(group, name, topic.id, require_stable, entry, added));
   }
 }
 
-// Empty if the members' protocol does not tell.
-std::set<std::string> SubscriptionsOf(const Group& group) {
-  if (!group.HasMembers()) return {};
-  if (const auto* const classic = std::get_if<ClassicGroup>(&group.state)) return classic->topics;
-  if (group.feature() != nullptr) return group.feature()->SubscribedTopics();
-  std::set<std::string> topics;
-  if (const auto* const consumer = std::get_if<ConsumerGroup>(&group.state)) {
-    for (const auto& [id, member] : consumer->members) topics.merge(consumer->SubscribedTopics(member));
-  }
-  return topics;
-}
-
-std::set<std::string> TopicsOf(const GroupOffsets::Entries& entries) {
-  std::set<std::string> topics;
-  for (auto next = entries.begin(); next != entries.end(); next = entries.upper_bound({next->first.first, INT32_MAX}))
-    topics.insert(next->first.first);
-  return topics;
-}
-
+// Adds the added partitions without a commit, and for `with_subscribed` also the others.
+//
 // The reply stays ordered by topic and partition. The entries are walked beside the partitions, because a search for
 // each partition of a large group would hold the shard.
-void AddUncommitted(const Group& group, const Topics& topics, OffsetFetchReply& reply) {
+void AddUncommitted(const Group& group, const Topics& topics, const OffsetFetch& request, OffsetFetchReply& reply) {
   const auto committed = static_cast<ptrdiff_t>(reply.partitions.size());
   const GroupOffsets::Entries& entries = group.offsets.committed();
-  std::set<std::string> names = SubscriptionsOf(group);
-  names.merge(TopicsOf(entries));
+  std::set<std::string> names = group.offsets.Topics();
+  if (request.with_subscribed) names.merge(group.SubscribedTopics());
   for (const std::string& name : names) {
     const std::optional<Topics::Topic> topic = topics.Find(name);
-    auto next = entries.lower_bound({name, 0});
-    for (PartitionName partition{name, 0}; topic && partition.second < topic->partitions; ++partition.second) {
+    const PartitionRange added = AddedPartitions(group.offsets, topics, name);
+    const PartitionRange listed = topic && request.with_subscribed ? PartitionRange{0, topic->partitions} : added;
+    auto next = entries.lower_bound({name, listed.begin});
+    for (PartitionName partition{name, listed.begin}; partition.second < listed.end; ++partition.second) {
       if (next != entries.end() && next->first == partition) {
         ++next;
       } else {
-        reply.partitions.push_back(Lookup(&group, partition, std::nullopt, false, nullptr));
+        reply.partitions.push_back(Lookup(&group, partition, std::nullopt, request.require_stable, nullptr, added));
       }
     }
   }
@@ -258,14 +279,19 @@ void OffsetRequests::Fetch(uint64_t token, const OffsetFetch& request) {
     if (group != nullptr) {
       reply.partitions.reserve(group->offsets.committed().size());
       for (const auto& [partition, entry] : group->offsets.committed())
-        reply.partitions.push_back(Lookup(group, partition, std::nullopt, request.require_stable, &entry));
-      if (request.with_subscribed) AddUncommitted(*group, topics_, reply);
+        reply.partitions.push_back(Lookup(group, partition, std::nullopt, request.require_stable, &entry, {}));
+      AddUncommitted(*group, topics_, request, reply);
     }
   } else {
     size_t count = 0;
     for (const OffsetFetch::Topic& topic : *request.topics) count += topic.partitions.size();
     reply.partitions.reserve(count);
-    for (const OffsetFetch::Topic& topic : *request.topics) LookupTopic(group, topic, request.require_stable, reply);
+    for (const OffsetFetch::Topic& topic : *request.topics) {
+      // Every member asks for its offsets before it reads, but it may commit none for long.
+      if (group != nullptr && group->HasMembers() && group->IsSubscribedTo(topic.name))
+        NoteReading(*group, topics_, topic.name);
+      LookupTopic(group, topics_, topic, request.require_stable, reply);
+    }
   }
   core_.Answer(token, std::move(reply));
   core_.End(group);
@@ -338,8 +364,14 @@ std::optional<CommittedOffset> OffsetRequests::CarriedOver(const PartitionName& 
   const std::vector<Offset> ends = topics_.CommonEnds(partition.first, old.topic.value_or(TopicId()));
   const auto index = static_cast<size_t>(partition.second);
   if (index >= ends.size()) return std::nullopt;
-  return CommittedOffset{
-      std::min(old.offset, ends[index].value), -1, old.metadata, core_.now.wall, std::nullopt, topic->id, true};
+  CommittedOffset carried = old;
+  carried.offset = std::min(old.offset, ends[index].value);
+  carried.leader_epoch = -1;
+  carried.commit_time = core_.now.wall;
+  carried.expire_time.reset();
+  carried.topic = topic->id;
+  carried.copied = true;
+  return carried;
 }
 
 void OffsetRequests::RestartReaders(Group& group, const std::string& topic, const std::string& cause) {
@@ -393,6 +425,18 @@ void OffsetRequests::DropOrphans() { EraseGone(std::bind_front(&OffsetRequests::
 
 // ---- expiry (KIP-211) ----
 
+// A group that returns without its offsets would skip or repeat the records that are left. But groups that never return
+// must not lock new ones out, so this ends once half of the groups' memory or number is taken.
+bool OffsetRequests::OutlastsRetention(const Group& group, const std::string& topic, WallTime since) const {
+  const Options& options = core_.options;
+  if (!options.offsets_follow_topics || *options.total_bytes > BytesForGroups(options) / 2 ||
+      core_.groups().size() > options.max_groups / 2)
+    return false;
+  // A group may have run for long without a new record to commit.
+  const Milliseconds idle = core_.now.wall - (group.HasMembers() ? since : std::max(since, group.last_used));
+  return idle < std::max(topics_.RecordLifetime(topic), std::chrono::ceil<Milliseconds>(options.offsets_retention));
+}
+
 bool OffsetRequests::Expired(const Group& group, const PartitionName& partition, const CommittedOffset& offset) const {
   if (group.offsets.HasPending(partition) || group.IsSubscribedTo(partition.first)) return false;
   if (offset.expire_time) return *offset.expire_time <= core_.now.wall;
@@ -404,11 +448,13 @@ bool OffsetRequests::Expired(const Group& group, const PartitionName& partition,
     if (!empty && !stable) return false;  // its members may use any topic
     if (empty) base = classic->state_time.value_or(offset.commit_time);
   }
-  return base + core_.options.offsets_retention <= core_.now.wall;
+  return base + core_.options.offsets_retention <= core_.now.wall && !OutlastsRetention(group, partition.first, base);
 }
 
 void OffsetRequests::Expire(Group& group) {
   if (group.share() != nullptr) return;  // as in Kafka, only an operator ends it
+  if (group.HasMembers()) group.last_used = core_.now.wall;
+  group.offsets.DropSights(std::bind_front(&Group::IsSubscribedTo, &group));
   std::vector<PartitionName> expired;
   for (const auto& [partition, entry] : group.offsets.committed()) {
     if (Expired(group, partition, entry.value)) expired.push_back(partition);

@@ -20,6 +20,9 @@ class OffsetRequests {
   OffsetRequests(Core& core, const Topics& topics, ClassicProtocol& classic, ConsumerProtocol& consumer)
       : core_(core), topics_(topics), classic_(classic), consumer_(consumer) {}
 
+  // After the replay.
+  void Start(Group& group);
+
   void Commit(uint64_t token, const OffsetCommit& request);
   void CommitInTransaction(uint64_t token, const TxnOffsetCommit& request);
   void Copy(uint64_t token, const CopyOffsets& request);
@@ -53,6 +56,8 @@ class OffsetRequests {
   void Put(uint64_t token, const OffsetCommit& request, const TxnOffsetCommit* transaction);
   GroupError PutOne(const OffsetCommit& request, const OffsetCommit::Topic& topic,
                     const OffsetCommit::Partition& partition, Group& group, const TxnOffsetCommit* transaction);
+  void AddHistory(Group& group, const PartitionName& partition, CommittedOffset& offset);
+  bool OutlastsRetention(const Group& group, const std::string& topic, WallTime since) const;
   bool Expired(const Group& group, const PartitionName& partition, const CommittedOffset& offset) const;
 
   Core& core_;

@@ -10,7 +10,14 @@ size_t GroupOffsets::BytesOf(const std::string& topic, const std::string& metada
   return kEntryBytes + topic.size() + metadata.size();
 }
 
+size_t GroupOffsets::bytes() const {
+  constexpr size_t kSightBytes = 128;
+  return bytes_ + (first_sights_.size() * kSightBytes);
+}
+
 bool GroupOffsets::Put(Entries& entries, const PartitionName& partition, Entry entry) {
+  if (const CommittedOffset& value = entry.value; value.topic && value.first_partitions > 0)
+    first_sights_[partition.first] = {*value.topic, value.first_partitions};
   const auto [at, added] = entries.try_emplace(partition);
   if (!added) bytes_ -= BytesOf(partition.first, at->second.value.metadata);
   bytes_ += BytesOf(partition.first, entry.value.metadata);
@@ -44,7 +51,7 @@ void GroupOffsets::Uncount(const PartitionName& partition) {
 }
 
 void GroupOffsets::Erase(const PartitionName& partition) {
-  Drop(committed_, partition);
+  if (Drop(committed_, partition) && !HasCommitted(partition.first)) first_sights_.erase(partition.first);
   if (!HasPending(partition)) return;
   for (auto producer = pending_.begin(); producer != pending_.end();) {
     if (Drop(producer->second, partition)) Uncount(partition);
@@ -72,6 +79,34 @@ void GroupOffsets::EndTransaction(ProducerId producer, bool commit) {
     if (held == committed_.end() || held->second.order < entry.order) Put(committed_, partition, std::move(entry));
   }
   pending_.erase(found);
+}
+
+void GroupOffsets::NoteSight(const std::string& topic, FirstSight sight) {
+  FirstSight& known = first_sights_.try_emplace(topic, sight).first->second;
+  if (known.topic != sight.topic) known = sight;
+}
+
+void GroupOffsets::DropSights(const std::function<bool(const std::string&)>& is_in_use) {
+  std::erase_if(first_sights_, [&](const auto& one) { return !HasCommitted(one.first) && !is_in_use(one.first); });
+}
+
+const GroupOffsets::FirstSight* GroupOffsets::FirstSightOf(const std::string& topic) const {
+  const auto found = first_sights_.find(topic);
+  return found == first_sights_.end() ? nullptr : &found->second;
+}
+
+std::set<std::string> GroupOffsets::Topics() const {
+  std::set<std::string> topics;
+  for (auto next = committed_.begin(); next != committed_.end();
+       next = committed_.upper_bound({next->first.first, INT32_MAX}))
+    topics.insert(next->first.first);
+  for (const auto& [topic, sight] : first_sights_) topics.insert(topic);
+  return topics;
+}
+
+bool GroupOffsets::HasCommitted(const std::string& topic) const {
+  const auto next = committed_.lower_bound({topic, INT32_MIN});
+  return next != committed_.end() && next->first.first == topic;
 }
 
 const GroupOffsets::Entry* GroupOffsets::Find(const PartitionName& partition) const {

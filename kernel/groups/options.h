@@ -22,6 +22,8 @@ struct Options {
   size_t max_offset_metadata_bytes = 4096;                     // offset.metadata.max.bytes
   Duration offsets_retention = std::chrono::hours(24 * 7);     // offsets.retention.minutes
   Duration expiry_interval = std::chrono::minutes(10);         // offsets.retention.check.interval.ms
+  // Offsets outlast offsets_retention while their topic may have the records that followed them.
+  bool offsets_follow_topics = false;
 
   Duration consumer_session_timeout = std::chrono::seconds(45);     // group.consumer.session.timeout.ms
   Duration consumer_heartbeat_interval = std::chrono::seconds(5);   // group.consumer.heartbeat.interval.ms

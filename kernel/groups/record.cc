@@ -33,6 +33,8 @@ constexpr uint32_t kTopicIdTag = 0;          // of an offset
 constexpr uint32_t kClassicMemberTag = 0;    // of a member of a consumer group
 constexpr uint32_t kShareEpochsTag = 10000;  // far from those that Kafka will use
 constexpr uint32_t kCopiedTag = 10000;       // of an offset
+constexpr uint32_t kFirstPartitionsTag = 10001;
+constexpr uint32_t kMissedTag = 10002;
 constexpr uint32_t kHashBytes = sizeof(int64_t);
 
 int64_t ToInt(WallTime time) { return time.time_since_epoch().count(); }
@@ -73,10 +75,18 @@ std::string Value(const CommittedOffset& v) {
   } else if (!v.topic) {
     out.PutNoTags();
   } else {
-    out.PutVarint(v.copied ? 2 : 1);
+    out.PutVarint(1U + (v.copied ? 1 : 0) + (v.first_partitions > 0 ? 1 : 0) + (v.missed > 0 ? 1 : 0));
     out.PutTag(kTopicIdTag, static_cast<uint32_t>(v.topic->bytes.size()));
     out.Put(*v.topic);
     if (v.copied) out.PutTag(kCopiedTag, 0);
+    if (v.first_partitions > 0) {
+      out.PutTag(kFirstPartitionsTag, sizeof(v.first_partitions));
+      out.Put(v.first_partitions);
+    }
+    if (v.missed > 0) {
+      out.PutTag(kMissedTag, sizeof(v.missed));
+      out.Put(v.missed);
+    }
   }
   return out.Take();
 }
@@ -267,6 +277,8 @@ void Take(RecordReader& in, int16_t version, CommittedOffset& v) {
   in.TakeTags([&](uint32_t tag, RecordReader& field) {
     if (tag == kTopicIdTag) v.topic = field.TakeTopicId();
     if (tag == kCopiedTag) v.copied = v.topic.has_value();
+    if (tag == kFirstPartitionsTag && v.topic) v.first_partitions = std::max(field.Take<int32_t>(), 0);
+    if (tag == kMissedTag && v.topic) v.missed = field.Take<uint64_t>();
   });
 }
 

@@ -44,6 +44,9 @@ struct CommittedOffset {
   std::optional<WallTime> expire_time;  // only of clients that asked for a retention of their own (OffsetCommit 2-4)
   std::optional<TopicId> topic = {};    // that it was committed for: one of the same name may come later
   bool copied = false;  // a link owns it (copied_offset.h); stored in a tagged field of ours, and only with `topic`
+  // Stored likewise; 0: unknown, and none.
+  int32_t first_partitions = 0;  // see added_partitions.h
+  uint64_t missed = 0;           // see overruns.h
   friend bool operator==(const CommittedOffset&, const CommittedOffset&) = default;
 };
 

@@ -185,6 +185,7 @@ struct OffsetFetchReply {
     int32_t leader_epoch = -1;
     std::string metadata;
     GroupError error = GroupError::kNone;
+    uint64_t missed = 0;  // CommittedOffset::missed
   };
   std::vector<Partition> partitions;  // in the order asked
 };

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "kernel/groups/coordinator.h"
+#include "kernel/groups/overruns.h"
 
 namespace chronik::groups {
 
@@ -45,8 +46,16 @@ class TestTopics : public Topics {
   std::optional<Duration> SessionTimeoutOf(const std::string& /*group*/, std::string_view /*type*/) const override {
     return session_timeout;
   }
+  Milliseconds RecordLifetime(const std::string& /*name*/) const override { return record_lifetime; }
+  uint64_t RecordsSkipped(const TopicId& topic, int32_t partition, Offset from, Offset to) const override {
+    return overruns.RecordsSkipped(topic, partition, from, to);
+  }
+  bool StoresMissedRecords() const override { return stores_missed_records; }
 
   std::optional<Duration> session_timeout;
+  Milliseconds record_lifetime{0};
+  Overruns overruns;
+  bool stores_missed_records = true;
 
  private:
   std::map<std::string, Topic> topics_;

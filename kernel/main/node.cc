@@ -91,6 +91,7 @@ uint32_t VersionForPlugins(const model::Life& life) { return life.cluster_id.emp
 model::Settings ReadBrokerOptions(const Setup& setup) {
   auto settings = setup.config.Read<model::Settings>();
   setup.config.Fill(settings.groups);
+  settings.groups.offsets_follow_topics = !setup.config.IsWritten("groups.offsets_retention");
   setup.config.Fill(settings.transactions);
   setup.config.Fill(settings.balancer);
   settings.clients_have_groups = config::ClientsMayHaveGroups(setup.config);

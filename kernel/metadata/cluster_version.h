@@ -36,6 +36,7 @@ inline constexpr ClusterVersion kLinkOwnersVersion = 4;       // claims, copied 
 inline constexpr ClusterVersion kSegmentsVersion = 5;         // segments and the tier's end in checkpoints
 inline constexpr ClusterVersion kDeferredSyncVersion = 5;     // durability=replicated
 inline constexpr ClusterVersion kRightsLeaseVersion = 6;      // every node heeds security.max_metadata_age
+inline constexpr ClusterVersion kMissedRecordsVersion = 6;    // counts of missed records, added partitions of groups
 inline constexpr ClusterVersion kNewestClusterVersion = 6;
 
 // The version's name in Kafka's ApiVersions and UpdateFeatures (KIP-584).

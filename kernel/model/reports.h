@@ -157,7 +157,8 @@ struct TopicLag {
   uint64_t given_up = 0;
   // The records of subscribed partitions without a committed offset. Only the coordinator's own report has this count.
   uint64_t uncommitted = 0;
-  // The offsets between the committed ones and the log starts. Likewise only in the coordinator's own report.
+  // The records that were deleted before the group had committed them: those that it has skipped, and those between its
+  // offsets and the log starts. Other nodes learn of them from cluster version 6 on.
   uint64_t missed = 0;
   friend bool operator==(const TopicLag&, const TopicLag&) = default;
 };

@@ -98,8 +98,11 @@ void Partition::OnSnapshotInstalled(uint64_t bytes, Duration took) {
 }
 
 Bytes Partition::EncodeCheckpoint() const {
-  const bool all_can_read = replica_.store().cluster_version() >= metadata::kSegmentsVersion;
-  return PrependRetentionState(context_.retention, context_.state.Encode(), all_can_read);
+  const auto version = replica_.store().cluster_version();
+  Bytes checkpoint =
+      PrependRetentionState(context_.retention, context_.state.Encode(), version >= metadata::kSegmentsVersion);
+  if (version < metadata::kMissedRecordsVersion) return checkpoint;
+  return PrependHiddenOffsets(context_.retention.hidden, std::move(checkpoint));
 }
 
 Status Partition::RestoreCheckpoint(ByteView checkpoint) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 
+#include "kernel/base/overrun.h"
 #include "kernel/base/result.h"
 #include "kernel/model/leader_claim.h"
 #include "kernel/model/partition_ref.h"
@@ -28,6 +29,8 @@ class PartitionEvents {
   // It leads, has applied all committed entries, and can write.
   virtual void OnReady(GroupId) {}
   virtual void OnLeadershipLost(GroupId) {}
+  // It leads, and has refused a fetch of deleted records.
+  virtual void OnOverrun(const Overrun&) {}
 
   // The group has committed the voters of this reassignment. Repeated until SetMembers ends the reassignment.
   virtual void OnSettled(const model::PartitionRef&, uint32_t /*move*/) {}

@@ -22,6 +22,7 @@ class PartitionListeners final : public PartitionEvents {
   }
   void OnReady(GroupId group) override { Tell(&PartitionEvents::OnReady, group); }
   void OnLeadershipLost(GroupId group) override { Tell(&PartitionEvents::OnLeadershipLost, group); }
+  void OnOverrun(const Overrun& overrun) override { Tell(&PartitionEvents::OnOverrun, overrun); }
   void OnSettled(const model::PartitionRef& partition, uint32_t move) override {
     Tell(&PartitionEvents::OnSettled, partition, move);
   }

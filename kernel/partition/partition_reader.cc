@@ -37,10 +37,20 @@ bool IsBeingFilled(const PartitionContext& partition) {
 }
 
 // A coordinator deletes only what its snapshot has replaced. To a reader that is compaction, which resets nobody: it
-// continues with the snapshot.
+// continues with the snapshot. Nor is a reader reset that has read all deleted records, and stands at their marker.
 Offset FirstToRead(const PartitionContext& partition, Offset wanted) {
   const Offset start = partition.log_start_offset();
-  return wanted < start && wanted >= Offset(0) && metadata::IsInternalTopic(partition.topic) ? start : wanted;
+  if (wanted >= start || wanted < Offset(0)) return wanted;
+  const bool lacks_only_a_marker = wanted + 1 == start && partition.retention.hidden.IsKnownMarker(wanted);
+  return lacks_only_a_marker || metadata::IsInternalTopic(partition.topic) ? start : wanted;
+}
+
+// A client that a follower turns away asks the leader before it resets its position.
+void ReportOverrun(const PartitionContext& partition, Offset wanted) {
+  const Offset start = partition.log_start_offset();
+  if (wanted >= start || wanted < Offset(0) || !partition.replica.is_ready()) return;
+  partition.events.OnOverrun({partition.ref.topic, partition.ref.partition.value, wanted, start,
+                              partition.retention.hidden.RecordsIn(wanted, start)});
 }
 
 }  // namespace
@@ -149,6 +159,7 @@ bool PartitionReader::Fetch(model::FetchItem item, replica::DataLimit limit, mod
   }
   if (item.offset < context_.log_start_offset() || item.offset > replica_.log_end_offset()) {
     out.error = OutOfRange(item.offset);
+    ReportOverrun(context_, item.offset);
     return item.offset < context_.log_start_offset() || !replica_.writable().ok();
   }
   limit.before = EndFor(item.read_committed);
@@ -198,6 +209,7 @@ void PartitionReader::FetchCold(model::FetchItem item, replica::DataLimit limit,
           out.more = true;  // a coordinator's snapshot has overtaken the read
         } else if (item.offset < context_.log_start_offset()) {
           // Deleted meanwhile, and with it the knowledge of which transactions there were aborted.
+          ReportOverrun(context_, item.offset);
           out.log_start_offset = context_.log_start_offset();
           out.error = OutOfRange(item.offset);
         } else if (item.read_committed && known_from < context_.state.producers().transactions().trimmed_before()) {

@@ -12,6 +12,7 @@
 #include "kernel/base/invariant.h"
 #include "kernel/base/log.h"
 #include "kernel/base/mutation.h"
+#include "kernel/metadata/topic_name.h"
 #include "kernel/partition/deleted_records.h"
 #include "kernel/partition/gap_planner.h"
 #include "kernel/partition/log_start.h"
@@ -108,6 +109,10 @@ void Retention::OnApplied(const log::Entry& entry) {
   if (KeepsState() || !segments.empty()) segments.Add(entry, context_.settings);
   if (entry.meta.is_gap() && ForgottenIn(entry) != records::kNoProducerId)
     context_.retention.forgotten_before = entry.meta.next_offset();
+  if (HasRecords(entry) && !metadata::IsInternalTopic(context_.topic)) {
+    if (const auto batch = records::BatchView::Parse(entry.body); batch.ok())
+      context_.retention.hidden.Apply(*batch, entry.meta.base_offset);
+  }
   expiry_.OnApplied(entry);
 }
 

@@ -10,6 +10,7 @@ namespace chronik::partition {
 namespace {
 
 constexpr uint8_t kVersionWithRetention = 5;
+constexpr uint8_t kVersionWithHiddenOffsets = 8;  // partition_state.cc has 6 and 7
 
 }  // namespace
 
@@ -26,8 +27,22 @@ Bytes PrependRetentionState(const RetentionState& retention, Bytes checkpoint, b
   return Bytes::Copy(out.bytes());
 }
 
+Bytes PrependHiddenOffsets(const records::HiddenOffsets& hidden, Bytes checkpoint) {
+  if (hidden.empty()) return checkpoint;
+  WireWriter out;
+  out.Put(kVersionWithHiddenOffsets);
+  hidden.Encode(out);
+  out.PutRaw(checkpoint.view());
+  return Bytes::Copy(out.bytes());
+}
+
 Result<RetentionState> TakeRetentionState(ByteView& checkpoint) {
   RetentionState retention;
+  if (WireReader head(checkpoint); head.Take<uint8_t>() == kVersionWithHiddenOffsets) {
+    retention.hidden = records::HiddenOffsets::Decode(head);
+    if (!head.ok()) return Error{ErrorCode::kCorrupt, "a checkpoint with invalid hidden offsets"};
+    checkpoint = checkpoint.last(head.left());
+  }
   WireReader in(checkpoint);
   if (in.Take<uint8_t>() != kVersionWithRetention) return retention;
   retention.tier_end = archive::TakeOffset(in);

@@ -6,10 +6,11 @@
 #include "kernel/base/bytes.h"
 #include "kernel/base/result.h"
 #include "kernel/partition/segments.h"
+#include "kernel/records/hidden_offsets.h"
 
 namespace chronik::partition {
 
-// All fields but the last stay empty before cluster version 5.
+// The first two fields stay empty before cluster version 5.
 struct RetentionState {
   Segments segments;
   // Local retention has released the segments before it to the tier, so remote.log.delete.on.disable may delete them.
@@ -18,12 +19,15 @@ struct RetentionState {
   // The end of the last gap that came from another replica, which had forgotten producers by then. Those that are
   // known here by earlier batches alone may have had later ones in it.
   Offset forgotten_before{0};
+  records::HiddenOffsets hidden = {};
 };
 
 // A partition's checkpoint is that of its PartitionState. Unless `retention` is empty, version:u8 = 5, tier_end:varint,
 // an unused u8, forgotten_before:varint and the segments come before it.
 // `forgotten_before` alone is stored only if `all_can_read` that format.
 Bytes PrependRetentionState(const RetentionState& retention, Bytes checkpoint, bool all_can_read = true);
+// From cluster version 6 on, version:u8 = 8 and the hidden offsets come before all that, if there are any.
+Bytes PrependHiddenOffsets(const records::HiddenOffsets& hidden, Bytes checkpoint);
 // Leaves the PartitionState in `checkpoint`. kCorrupt.
 Result<RetentionState> TakeRetentionState(ByteView& checkpoint);
 

@@ -8,11 +8,11 @@ find_package(Snappy REQUIRED)
 chronik_library(chronik_records
   SOURCES assign.cc batch.cc builder.cc compaction.cc compression.cc control.cc decoder.cc encoder.cc payload_reader.cc
           producer_state.cc record.cc record_scanner.cc recompress.cc snappy_framing.cc split.cc
-          transaction_index.cc unmarked.cc validate.cc
+          transaction_index.cc unmarked.cc validate.cc hidden_offsets.cc
   PUBLIC chronik_base
   PRIVATE PkgConfig::ZSTD PkgConfig::LZ4 PkgConfig::ZLIB Snappy::snappy)
 chronik_test(records_test SOURCES batch_test.cc compression_test.cc record_scanner_test.cc validate_test.cc LIBS chronik_records)
 chronik_test(compaction_test SOURCES compaction_test.cc unmarked_test.cc LIBS chronik_records)
-chronik_test(producer_state_test SOURCES producer_state_test.cc transactions_test.cc LIBS chronik_records)
+chronik_test(producer_state_test SOURCES hidden_offsets_test.cc producer_state_test.cc transactions_test.cc LIBS chronik_records)
 chronik_alone(record_scanner_test.cc transactions_test.cc validate_test.cc)
 chronik_fuzzer(records_fuzz SOURCES records_fuzz.cc LIBS chronik_records CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus)

@@ -107,7 +107,11 @@ groups:
           summary: 'Group {{ $labels.group }} has committed nothing for partitions of {{ $labels.topic }}'
           runbook: docs/troubleshooting.md#chronikconsumernevercommits
       - alert: ChronikConsumerMissedRecords
-        expr: max by (job, group, topic) (max_over_time(chronik_consumer_group_missed_records[15m])) > 0
+        # The count is kept, so only its growth alerts.
+        expr: >-
+          max by (job, group, topic) (max_over_time(chronik_consumer_group_missed_records[15m]))
+          unless max by (job, group, topic) (max_over_time(chronik_consumer_group_missed_records[15m]))
+          <= max by (job, group, topic) (max_over_time(chronik_consumer_group_missed_records[1h] offset 15m))
         labels: {severity: warning}
         annotations:
           summary: 'Records of {{ $labels.topic }} were deleted before group {{ $labels.group }} had read them'

@@ -14,6 +14,7 @@ import confluent_kafka
 
 from chronik_process import Chronikd, deadline_for, wait_until
 from cli.ctl_test import CtlTest
+from link_pair import commit
 from secure_nodes import connect
 from single_requests import batch_of, create, new_topic, produce
 
@@ -37,10 +38,28 @@ class GroupLag(CtlTest):
     def commit(self, offset):
         self.ask(self.node, "group", "reset-offsets", "g", "--topic", "t", "--to", offset, "--execute")
 
+    def begin_transaction(self):
+        producer = confluent_kafka.Producer({"bootstrap.servers": self.node.address, "transactional.id": "x",
+                                             "transaction.timeout.ms": 600000, "log_level": 0})
+        producer.init_transactions(deadline_for(30))
+        producer.begin_transaction()
+        producer.produce("t", b"open")
+        producer.flush(deadline_for(30))
+        return producer
+
+    def resume(self, count, reset):
+        """Reads and commits so many records, and returns their offsets."""
+        consumer = confluent_kafka.Consumer({"bootstrap.servers": self.node.address, "group.id": "g",
+                                             "auto.offset.reset": reset, "log_level": 0})
+        with contextlib.closing(consumer):
+            consumer.subscribe(["t"])
+            return [record.offset() for record in consumer.consume(count, deadline_for(30))]
+
     def check(self, lag, remark, on_the_page, gauges):
         """Returns the partition's row of `group describe`."""
         described = self.ask(self.node, "group", "describe", "g")
         self.assertEqual((described["lag"], self.ask(self.node, "group", "list")["groups"][0]["lag"]), (lag, lag))
+        self.assertEqual(described["missed_records"].get("t"), gauges.get("missed_records"))
         self.assertRegex(described["partitions"][0].get("remark", ""), remark)
 
         def shown():
@@ -61,21 +80,42 @@ class GroupLag(CtlTest):
     def test_deleted_records_are_no_lag(self):
         self.commit(1)
         self.ask(self.node, "topic", "delete-records", "t", "--before", 8, "--execute")
-        self.check(2, "^7 records were deleted", "t 0 1 10 2 20d0h 7 records were deleted", {"lag": 2, "missed_records": 7})
+        self.check(2, "begins at 8$", "t 0 1 10 2 20d0h .* 7 records of t were deleted", {"lag": 2, "missed_records": 7})
+
+    def test_deleted_records_that_a_group_skips_stay_on_record(self):
+        self.commit(1)
+        self.ask(self.node, "topic", "delete-records", "t", "--before", 8, "--execute")
+        self.assertEqual(self.resume(2, "earliest"), [8, 9])
+        self.assertIn("7 records of t-0 were deleted", str(self.ask(self.node, "event", "list")))
+        self.node.restart()
+        self.check(0, "^$", "7 records of t were deleted", {"lag": 0, "missed_records": 7})
+
+    def test_a_deleted_marker_is_no_missed_record_and_resets_nobody(self):
+        self.begin_transaction().commit_transaction(deadline_for(30))
+        self.commit(11)
+        wait_until(lambda: self.ask(self.node, "group", "describe", "g")["lag"] == 1, 30, "the marker")
+        self.ok("--data-dir", self.node.data_dir, "produce", "t", stdin="a\n")
+        self.ask(self.node, "topic", "delete-records", "t", "--before", 12, "--execute")
+        self.node.restart()
+        self.check(1, "begins at 12$", "t 0 11 13 1", {"lag": 1})
+        self.assertEqual(self.resume(1, "latest"), [12])
 
     def test_a_transaction_that_holds_records_back_is_named(self):
         self.commit(10)
-        producer = confluent_kafka.Producer({"bootstrap.servers": self.node.address, "transactional.id": "x",
-                                             "transaction.timeout.ms": 600000, "log_level": 0})
-        producer.init_transactions(deadline_for(30))
-        producer.begin_transaction()
-        producer.produce("t", b"open")
-        producer.flush(deadline_for(30))
+        self.begin_transaction()
         self.check(1, "open transaction .* offset 10", "open transaction holds back offset 10", {"lag": 1})
 
-    def test_records_in_a_partition_that_a_stopped_group_has_not_read(self):
+    def test_an_added_partition_waits_for_the_group_from_its_first_record(self):
         self.commit(10)
         self.ask(self.node, "topic", "add-partitions", "t", "--partitions", 3)
+        self.ok("--data-dir", self.node.data_dir, "produce", "t", "-p", 1, stdin="a\nb\n")
+        self.node.restart()
+        self.check(2, "^$", "t 1 0 2 2", {"lag": 2})
+        self.assertEqual(self.resume(2, "latest"), [0, 1])
+
+    def test_records_in_a_partition_that_a_stopped_group_has_not_read(self):
+        self.ask(self.node, "topic", "add-partitions", "t", "--partitions", 3)
+        commit(self.node, "g", "t", 10)
         self.assertEqual(len(self.ask(self.node, "group", "describe", "g")["partitions"]), 1)
         self.ok("--data-dir", self.node.data_dir, "produce", "t", "-p", 1, stdin="a\nb\n")
         self.check(None, "^$", "t 1 none 2 unknown", {"uncommitted_records": 2})

@@ -157,9 +157,10 @@ tests:
             exp_annotations: {summary: 'Group g has committed nothing for partitions of t', runbook: 'docs/troubleshooting.md#chronikconsumernevercommits'}
   - interval: 1m
     input_series:
-      - {series: 'chronik_consumer_group_missed_records{group="g",topic="t",job="chronik",instance="n1"}', values: _x10 7}
+      - {series: 'chronik_consumer_group_missed_records{group="g",topic="t",job="chronik",instance="n1"}', values: _x10 7x60}
     alert_rule_test:
       - {alertname: ChronikConsumerMissedRecords, eval_time: 9m, exp_alerts: []}
+      - {alertname: ChronikConsumerMissedRecords, eval_time: 40m, exp_alerts: []}
       - alertname: ChronikConsumerMissedRecords
         eval_time: 20m
         exp_alerts:

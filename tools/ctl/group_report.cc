@@ -162,10 +162,25 @@ std::string RemarkOn(const Json::Value& row) {
   if (row["high_watermark"].isNull() || row["log_start_offset"].isNull()) return "";
   if (row["committed_offset"].isNull())
     return start < end ? "no offset is committed, so up to " + std::to_string(end - start) + " records wait" : "";
-  if (committed < start) return std::to_string(start - committed) + " records were deleted before the group read them";
+  if (committed < start)
+    return "the committed offset is no longer in the log, which begins at " + std::to_string(start);
   if (row["last_stable_offset"].isNull() || stable == end || committed < stable || committed >= end) return "";
   return "an open transaction holds back the records from offset " + std::to_string(stable) +
          " from read_committed consumers; see `chronikctl transaction list`";
+}
+
+// By topic. Only the brokers can count records that are gone, and their admin API needs the right to describe the
+// cluster. Null if they do not tell.
+Json::Value MissedRecords(const Globals& globals, const ListedGroup& group) {
+  try {
+    const Json::Value answer = GetAdmin(globals, "/v1/groups");
+    for (const Json::Value& one : answer["groups"]) {
+      if (one["id"] == group.id) return one.get("missed_records", Json::objectValue);
+    }
+    return {};
+  } catch (const Failure&) {
+    return {};
+  }
 }
 
 void PrintGroup(const Json::Value& group, const std::map<TopicPartition, Json::Value>& owners) {
@@ -185,6 +200,10 @@ void PrintGroup(const Json::Value& group, const std::map<TopicPartition, Json::V
                Text(row["lag"]), Text(owner["client_id"]), Text(owner["host"]), age});
     if (row.isMember("remark")) remarks += PartitionText(partition) + ": " + Text(row["remark"]) + "\n";
   }
+  const Json::Value& missed = group["missed_records"];
+  for (const std::string& topic : missed.getMemberNames())
+    remarks +=
+        Text(Json::Value(topic)) + ": " + Text(missed[topic]) + " records were deleted before the group read them\n";
   table.Print();
   FlushOutput();
   std::cerr << remarks;
@@ -203,6 +222,7 @@ int TryGroupDescribe(const Globals& globals, const std::string& id, Leaders lead
   const std::map<TopicPartition, double> ages = AgesAt(cluster, OldestUnread(progress, bounds));
 
   Json::Value out = GroupSummary(group, TotalLag(progress, bounds));
+  out["missed_records"] = MissedRecords(globals, group);
   out["members"] = out["partitions"] = Json::Value(Json::arrayValue);
   std::map<TopicPartition, Json::Value> owners;
   for (const GroupMember& member : progress.members) {

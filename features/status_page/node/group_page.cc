@@ -38,7 +38,7 @@ Html LagText(uint64_t records, bool complete) {
 Html RemarkOn(int64_t committed, const GroupPosition::Log& log) {
   if (committed < 0)
     return log.start < log.end ? Html("no commit; up to ") + (log.end - log.start) + " records wait" : Html();
-  if (committed < log.start) return Judged(false, Html(log.start - committed) + " records were deleted unread");
+  if (committed < log.start) return Html("the log begins at offset ") + log.start;
   if (log.stable <= committed && committed < log.end)
     return Judged(false, Html("an open transaction holds back offset ") + log.stable);
   return {};
@@ -56,6 +56,16 @@ Html PositionRow(const GroupPosition& position) {
   const Html age = log.age ? Html(log.older_in_archive ? "at least " : "") + AgeText(*log.age) : Html();
   return Html::Row("td", {topic, position.partition, committed, log.end, LagText(known ? unread : 0, known), age,
                           RemarkOn(position.committed, log)});
+}
+
+Html MissedLines(const model::GroupReport& group) {
+  Html lines;
+  for (const model::TopicLag& lag : group.topics) {
+    if (lag.missed > 0)
+      lines +=
+          Html::Element("p", Judged(false, Html(lag.missed) + " records of " + lag.topic + " were deleted unread"));
+  }
+  return lines;
 }
 
 Html ShareRow(const model::TopicLag& sum) {
@@ -105,8 +115,10 @@ Html GroupPage(const model::GroupReport& group, const std::optional<GroupPositio
   if (!positions)
     return back + Html::Element("section", Html::Element("h2", title) +
                                                Html::Element("p", "Not known: its coordinator does not answer."));
-  return back + Section(title, {"Topic", "Partition", "Committed", "High watermark", "Lag", "Age", "Remark"},
-                        *positions, kPositionRowsMax, PositionRow);
+  return back +
+         Section(title, {"Topic", "Partition", "Committed", "High watermark", "Lag", "Age", "Remark"}, *positions,
+                 kPositionRowsMax, PositionRow) +
+         MissedLines(group);
 }
 
 }  // namespace chronik::admin

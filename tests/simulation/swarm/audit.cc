@@ -45,8 +45,10 @@ std::optional<Scan> ScanReplica(World& world, Client& client, size_t slot, const
     const auto outcomes = client.Fetch(slot, request);
     if (!outcomes) return std::nullopt;
     const model::FetchOutcome& outcome = outcomes->front();
-    if (outcome.error) {
-      if (outcome.error->code != ErrorCode::kOffsetOutOfRange || outcome.log_start_offset <= scan.end)
+    // A fetch at a deleted marker has no error.
+    if (outcome.error || outcome.log_start_offset > scan.end) {
+      if ((outcome.error && outcome.error->code != ErrorCode::kOffsetOutOfRange) ||
+          outcome.log_start_offset <= scan.end)
         return std::nullopt;
       scan = {outcome.log_start_offset, outcome.log_start_offset};
       continue;
