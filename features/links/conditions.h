@@ -28,7 +28,15 @@ inline constexpr health::Condition kLinkKeepsRecords{
     "ChronikHealthWarning",
     "A link keeps records that its source has deleted or lost, and the copy grows.",
     "If they are not needed, run `link resume --accept-loss`; see [kept records](links.md#kept-records)."};
+inline constexpr health::Condition kLinkMissedRecords{
+    "link_missed_records",
+    health::Level::kWarning,
+    "",
+    "ChronikHealthWarning",
+    "The source has deleted records before a link could copy them, so the groups here never get them.",
+    "Raise the source's retention or the link's rate, then run `link resume --accept-loss`; see "
+    "[missed records](links.md#missed-records)."};
 
-inline constexpr std::array kConditions = {kLinkStuck, kLinkPaused, kLinkKeepsRecords};
+inline constexpr std::array kConditions = {kLinkStuck, kLinkPaused, kLinkKeepsRecords, kLinkMissedRecords};
 
 }  // namespace chronik::link

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "features/links/exchange.h"
+#include "kernel/archive/purged_topic.h"
 #include "kernel/base/gather.h"
 #include "kernel/base/invariant.h"
 #include "kernel/base/printable.h"
@@ -243,7 +244,12 @@ void Copier::Step(GroupId group, std::optional<Fetched> fetched, Callback<bool> 
   Copy copy = slot.copy.value_or(Copy());
   Sealing sealing = StoresOwners(context_) ? Sealing::kWithCut : Sealing::kPlain;
   if (slot.seed && !slot.copy) sealing = Sealing::kNotYet;
-  if (slot.keep_rules) slot.keep_rules->lost_seed = slot.lost_seed;
+  if (slot.keep_rules) {
+    slot.keep_rules->lost_seed = slot.lost_seed;
+    // Kafka Streams deletes records as soon as it has processed them, so no group needs those.
+    slot.keep_rules->counts_missed = context_.state().image->cluster_version() >= metadata::kMissedRecordsVersion &&
+                                     !archive::IsPurgedByItsReader(slot.topic->name);
+  }
   copy.SetKeepRules(slot.keep_rules);
   CallOn<Stepped>(shard.executor, context_.executor, std::move(finish),
                   [&shard, group, copy, sealing, fetched = std::move(fetched)](auto answer) {

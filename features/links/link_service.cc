@@ -125,6 +125,11 @@ std::vector<model::Finding> LinkService::Findings() const {
     if (keeping > 0)
       findings.push_back({kLinkKeepsRecords.kind,
                           "link '" + name + "' keeps old records in " + std::to_string(keeping) + " partitions"});
+    int64_t missed = 0;
+    for (const auto& [group, copy] : reports.copies) missed += copy.missed;
+    if (missed > 0)
+      findings.push_back({kLinkMissedRecords.kind, "link '" + name + "' has missed " + std::to_string(missed) +
+                                                       " offsets, which the source deleted before their copy"});
   }
   return findings;
 }

@@ -76,6 +76,12 @@ void Write(WireWriter& out, const FullReportsResponse& message) {
       for (const std::string& name : *names) out.Put(name);
     }
   }
+  // Nothing is counted before cluster version 6, so older nodes never get this part.
+  for (const auto& [group, copy] : message.reports.copies) {
+    if (copy.missed == 0) continue;
+    out.Put(group);
+    out.Put(copy.missed);
+  }
 }
 
 void Read(WireReader& in, FullReportsResponse& message) {
@@ -92,6 +98,10 @@ void Read(WireReader& in, FullReportsResponse& message) {
       for (size_t count = in.TakeCount(in.left(), sizeof(uint32_t)); count > 0; --count)
         names->insert(in.TakeString(in.left()));
     }
+  }
+  while (in.ok() && in.left() > 0) {
+    CopyReport& copy = message.reports.copies[in.TakeId<GroupId>()];
+    copy.missed = in.Take<int64_t>();
   }
 }
 

@@ -139,9 +139,10 @@ Status PartitionState::ApplyLink(const log::Entry& entry) {
   const auto copy = link::DecodeCopyState(entry.body);
   if (!copy.ok()) return copy.error();
   if (copy_ && copy_->sealed) return {};
-  const uint32_t last_batch = copy_ ? copy_->last_batch : 0;
+  const link::CopyState before = copy_.value_or(link::CopyState());
   copy_ = *copy;
-  copy_->last_batch = last_batch;
+  copy_->last_batch = before.last_batch;
+  if (!copy_->missed) copy_->missed = before.missed;
   if (copy->forgets_producers && !CHRONIK_MUTANT(promotion_keeps_copied_producers))
     producers_ = producers_.OnlyAbortedBefore(entry.meta.base_offset);
   return {};
@@ -199,7 +200,11 @@ PartitionState PartitionState::Rewound(Offset log_start, Offset next, std::optio
   state.losses_ = losses_;
   state.copy_ = copy_;
   if (copy_ && copy_->offset > next)
-    state.copy_ = {.offset = next, .complete_at = copy_->complete_at, .diverged = copy_->diverged, .kept = copy_->kept};
+    state.copy_ = {.offset = next,
+                   .complete_at = copy_->complete_at,
+                   .diverged = copy_->diverged,
+                   .kept = copy_->kept,
+                   .missed = copy_->missed};
   if (state.copy_) state.copy_->last_batch = 0;
   return state;
 }

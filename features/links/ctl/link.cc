@@ -27,7 +27,7 @@ struct LinkCommand : LinkSelection {
   std::optional<int64_t> rate;
   bool accept_loss = false;
   Waiting waiting;
-  int verify_within_s = 30;
+  VerifyOptions verify;
   bool only_copied = false;
 };
 
@@ -36,9 +36,7 @@ Json::Value PostLink(const Globals& globals, const std::string& action, const Li
     throw Failure(kUsage, "--source takes no user or password; put them into --source-config");
   Json::Value body;
   body["name"] = command.name;
-  for (const auto& [key, text] : command.texts) {
-    if (!text.empty() || action == "update") body[key] = text;
-  }
+  for (const auto& [key, text] : command.texts) body[key] = text;
   for (const auto& [key, on] : command.switches) body[key] = on;
   for (const std::string& topic : command.topics) body["topics"].append(topic);
   if (command.rate) body["rate"] = Json::Int64{*command.rate};
@@ -87,7 +85,8 @@ void AnnounceUncopied(const Globals& globals, const LinkCommand& command) {
 
 void AnnounceKeptRecords(const Globals& globals, const LinkCommand& command) {
   const Json::Value link = GetLink(globals, command.name);
-  AnnounceLoss("the records that link '" + command.name + "' keeps although the source has deleted them");
+  AnnounceLoss("the records that link '" + command.name +
+               "' keeps although the source has deleted them, and those that it has missed");
   for (const Json::Value& topic : link["topics"]) {
     for (const Json::Value& note : topic["notes"]) AnnounceLoss(topic["name"].asString() + ": " + note.asString());
   }
@@ -129,15 +128,17 @@ void AddSourceOptions(CLI::App* to, LinkCommand& command) {
            "TLS and SASL for the source, as in --client-config; an absolute path on every node");
   add_text("--topics", "topics", "REGEX", "The topics to copy, also those that are created later")->required(!update);
   add_text("--exclude", "exclude", "REGEX", "Topics to leave out");
-  add_text("--groups", "groups", "REGEX", "The consumer and share groups whose offsets are copied");
+  add_text("--groups", "groups", "REGEX",
+           update ? "The consumer and share groups whose offsets are copied"
+                  : "The consumer and share groups whose offsets in these topics are copied. Default: all; '': none");
   add_switch("acls", "Adds the source's ACLs, but for those on the cluster");
   add_switch("failback", "Replaces the topics that the source once copied from here, and fetches only what is new");
   AddLinkRate(to, command);
 }
 
 void AddLinkExamples(CLI::App* app) {
-  AddExamples(app, {R"(chronikctl link check move --source old-kafka:9092 --topics 'shop\..*' --groups '.*')",
-                    R"(chronikctl link create move --source old-kafka:9092 --topics 'shop\..*' --groups '.*')",
+  AddExamples(app, {R"(chronikctl link check move --source old-kafka:9092 --topics 'shop\..*')",
+                    R"(chronikctl link create move --source old-kafka:9092 --topics 'shop\..*')",
                     "chronikctl link list", "chronikctl link status move --wait",
                     "chronikctl link update move --rate 50MiB", "chronikctl link pause move",
                     "chronikctl link resume move", "chronikctl link verify move", "chronikctl link promote move --wait",
@@ -174,19 +175,21 @@ void AddLinks(CLI::App* app, const LinePtr& line) {
       add_change("resume", "Goes on after a pause, changes the rate, or cancels a promotion that still waits");
   AddLinkRate(resume, *command);
   AddLinkTopics(resume, *command, "Copies this topic again, which was promoted and then deleted");
-  resume->add_flag("--accept-loss", command->accept_loss,
-                   "Deletes the records that the link keeps below the source's log start");
+  resume->add_flag(
+      "--accept-loss", command->accept_loss,
+      "Deletes the records that the link keeps below the source's log start, and accepts those that it has missed");
   CLI::App* verify =
       add("verify", "Reads both clusters, and compares their topics, committed records and group offsets",
           [command](Line& l) {
             return command->only_copied ? VerifyCopiedRecords(l.globals, *command)
-                                        : VerifyLink(l.globals, *command, command->verify_within_s);
+                                        : VerifyLink(l.globals, *command, command->verify);
           });
-  verify->add_option("--within", command->verify_within_s, "How long a running link may take to catch up")
+  verify->add_option("--within", command->verify.within_s, "How long a running link may take to catch up")
       ->transform(InUnits(Measure::kSeconds))
       ->check(CLI::NonNegativeNumber)
       ->capture_default_str()
       ->type_name("SECONDS");
+  verify->add_flag("--no-groups", command->verify.skips_groups, "Leaves the group offsets out");
   verify->add_flag("--copied", command->only_copied, "Compares only the records that are copied, as for a paused link")
       ->excludes("--within");
   CLI::App* promote =

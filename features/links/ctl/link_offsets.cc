@@ -107,13 +107,26 @@ Json::Value OffsetDifference(const std::string& group, const TopicPartition& par
   return row;
 }
 
+// The source's listing hides such groups too, but the link has brought their names here.
+void RequireAccessToCopiedGroups(const Globals& source, const Globals& here, const GroupFilter& unlisted,
+                                 const PartitionOffsets& partitions) {
+  const auto is_copied = [&partitions](const auto& offset) { return partitions.contains(offset.first); };
+  for (const auto& [group, offsets] : ReadGroups(here, unlisted)) {
+    if (std::ranges::any_of(offsets, is_copied)) RequireAccessToGroup(source, group);
+  }
+}
+
 }  // namespace
 
 Json::Value CompareGroupOffsets(const Globals& source, const Globals& here, Json::Value link,
                                 const std::map<TopicPartition, int64_t>& source_ends, int within_s) {
-  OffsetsByGroup pending =
-      ReadGroups(source, [&](const std::string& id) { return MatchesLinkPattern(link["patterns"]["groups"], id); });
+  const GroupFilter is_selected = [&](const std::string& id) {
+    return MatchesLinkPattern(link["patterns"]["groups"], id);
+  };
+  OffsetsByGroup pending = ReadGroups(source, is_selected);
   const GroupFilter is_pending = [&pending](const std::string& id) { return pending.contains(id); };
+  const GroupFilter is_unlisted = [&](const std::string& id) { return is_selected(id) && !is_pending(id); };
+  RequireAccessToCopiedGroups(source, here, is_unlisted, source_ends);
   Json::Value result;
   result["moved"] = Json::arrayValue;
   uint64_t equal = 0;

@@ -81,6 +81,7 @@ class LinkVerifier {
                               (theirs == 0 ? "the source does not have it" : "its cuts are unknown"));
       return;
     }
+    for (const Json::Value& note : topic["notes"]) answer_["notes"].append(name + ": " + note.asString());
     // A promoted topic may have got further partitions here.
     const int32_t ours =
         topic["cuts"].empty() ? topic["partitions"].asInt() : static_cast<int32_t>(topic["cuts"].size());
@@ -100,22 +101,24 @@ class LinkVerifier {
     }
   }
 
-  void VerifyGroups(const Json::Value& link, int within_s) {
+  void VerifyGroups(Json::Value link, int within_s) {
     StableEnds copied = source_ends_;
     std::erase_if(copied, [&link](const auto& end) {
       const Json::Value& phase = LinkedTopic(link, end.first.first)["phase"];
       return phase != "copying" && phase != "draining";
     });
-    if (copied.empty() || link["patterns"]["groups"] == "") return;
+    if (copied.empty()) return;  // the groups of promoted topics belong to this cluster
+    const bool copies_none = link["patterns"]["groups"] == "";
+    if (copies_none) link["patterns"]["groups"] = ".*";
     try {
-      answer_["groups"] = CompareGroupOffsets(source_.globals, here_.globals, link, copied, within_s);
-      if (!answer_["groups"]["differences"].empty()) code_ = kDamaged;
-    } catch (const AccessDenied& denied) {
-      // Rights on the topics suffice for this command.
-      answer_["notes"].append(std::string("group offsets are not compared: ") + denied.what());
-      Warn("group offsets are not compared, because this client may not describe the groups");
+      answer_["groups"] = CompareGroupOffsets(source_.globals, here_.globals, link, copied, copies_none ? 0 : within_s);
+      if (answer_["groups"]["differences"].empty()) return;
+      code_ = kDamaged;
+      if (copies_none)
+        answer_["problems"].append(
+            "the link copies no groups; select them with `link update --groups`, or verify with --no-groups");
     } catch (const Failure& failure) {
-      answer_["problems"].append("group offsets are " + NoteFailure(failure));
+      answer_["problems"].append("group offsets are " + NoteFailure(failure) + "; --no-groups leaves them out");
     }
   }
 
@@ -205,14 +208,14 @@ class LinkVerifier {
 
 }  // namespace
 
-int VerifyLink(const Globals& globals, const LinkSelection& selection, int within_s) {
+int VerifyLink(const Globals& globals, const LinkSelection& selection, const VerifyOptions& options) {
   const Json::Value before = GetLink(globals, selection.name);
   const LinkSide source(SourceOptions(globals, before, selection));
   const std::set<std::string> topics = SelectedTopics(before, source.cluster, selection);
   const StableEnds ends = ReadSourceEnds(source.cluster, topics);
-  const Json::Value link = AwaitEnds(globals, selection.name, topics, ends, within_s);
+  const Json::Value link = AwaitEnds(globals, selection.name, topics, ends, options.within_s);
   LinkVerifier verifier(source, globals, ends, LinkVerifier::Scope::kAll);
-  verifier.VerifyGroups(link, within_s);
+  if (!options.skips_groups) verifier.VerifyGroups(link, options.within_s);
   for (const std::string& name : topics) verifier.VerifyTopic(name, LinkedTopic(link, name), !selection.topics.empty());
   const int code = verifier.Report();
   if (code == kDamaged && link["state"] == "paused")

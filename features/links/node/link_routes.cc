@@ -70,6 +70,9 @@ Json::Value RenderLinkedTopic(const metadata::Topic& topic, const link::Reports&
       out["notes"].append("partition " + std::to_string(i) + ": keeps the records before offset " +
                           std::to_string(report.kept_before.value) + ", which the source has deleted or lost" +
                           (CheckUnprotected(topic).ok() ? "" : "; they stay while the topic has deletion.protection"));
+    if (report.missed > 0)
+      out["notes"].append("partition " + std::to_string(i) + ": the source deleted " + std::to_string(report.missed) +
+                          " offsets before they were copied");
     std::string problem = report.problem;
     if (problem.empty() && settings.link == metadata::LinkPhase::kDraining && !report.drained && report.lag == 0)
       problem = "waits until the source has no new records and no open transaction";
@@ -170,7 +173,8 @@ void SurveyLink(link::Admin* links, const Status& accepts_acls, bool only_check,
   const auto body = ParseLinkSettings(request);
   if (!body.ok()) return reply(BadRequest(body.error().message));
   if ((*body)["acls"].asBool() && !accepts_acls.ok()) return reply(Failed(accepts_acls.error()));
-  metadata::Link link{(*body)["name"].asString()};
+  // A group that moved without its offsets would skip or repeat records. Only offsets of the link's topics are copied.
+  metadata::Link link{.name = (*body)["name"].asString(), .groups = ".*"};
   TakeLinkSettings(*body, request.address, link);
   links->Create(link, only_check, [only_check, reply = std::move(reply)](const Result<link::Survey>& survey) mutable {
     if (!survey.ok()) return reply(Failed(survey.error()));

@@ -177,6 +177,20 @@ Offset Copy::KeptBefore(WallTime now) const {
   return kept && Keeps(now) && !(rules.is_protected && rules.retention_ms >= 0) ? kept->before : Offset(-1);
 }
 
+std::optional<Missed> Copy::UnacceptedMissed() const {
+  const std::optional<Missed> missed = log_.state ? log_.state->missed : std::nullopt;
+  return missed && keep_rules_ && keep_rules_->releases <= missed->release ? missed : std::nullopt;
+}
+
+// What the source had deleted before the copy began is no loss. A gap may be planned twice, if only its state was
+// committed the first time.
+std::optional<Missed> Copy::MissedUpTo(Offset first) const {
+  if (!log_.state) return std::nullopt;
+  const Offset from = std::max(log_.end, log_.state->missed.value_or(Missed()).before);
+  if (first <= from || !keep_rules_ || !keep_rules_->counts_missed) return log_.state->missed;
+  return Missed{UnacceptedMissed().value_or(Missed()).offsets + (first - from), first, keep_rules_->releases};
+}
+
 std::vector<Entry> Copy::OnRefused(const Error& error) const {
   if (error.code != ErrorCode::kOffsetOutOfRange || !log_.state || log_.state->diverged || log_.start == log_.end)
     return {};
@@ -254,7 +268,8 @@ std::vector<Entry> Copy::PlanEntries(std::vector<Bytes> batches, Offset first, C
                                   .epoch = epoch,
                                   .complete_at = complete_at,
                                   .forgets_producers = forgets_producers,
-                                  .kept = state.kept});
+                                  .kept = state.kept,
+                                  .missed = MissedUpTo(first)});
   };
   const auto skip_to = [&](Offset offset) {
     for (; end < offset; end = end + std::min<int64_t>(offset - end, INT32_MAX))
@@ -306,7 +321,8 @@ CopyReport Copy::Report(WallTime now) const {
           .lag_ms = as_of ? std::max<int64_t>((now - *as_of).count(), 0) : -1,
           .gain_per_second = gain_per_second_,
           .drained = (quiet_ && log_.stable == source_end_) || CHRONIK_MUTANT(promotion_does_not_drain),
-          .kept_before = KeptBefore(now)};
+          .kept_before = KeptBefore(now),
+          .missed = UnacceptedMissed().value_or(Missed()).offsets};
 }
 
 }  // namespace chronik::link

@@ -26,6 +26,7 @@ struct KeepRules {
   int64_t retention_ms = -1;
   bool is_protected = false;  // by deletion.protection: only retention_ms releases records
   bool lost_seed = false;     // the partition has a seed, which this node cannot read
+  bool counts_missed = false;
 };
 
 class Copy {
@@ -78,6 +79,8 @@ class Copy {
   Offset StartLimit(WallTime now) const;
   bool Keeps(WallTime now) const { return StartLimit(now) != kNoLimit; }
   Offset KeptBefore(WallTime now) const;
+  std::optional<Missed> UnacceptedMissed() const;
+  std::optional<Missed> MissedUpTo(Offset first) const;
   Status CheckSourceRange(const Fetched& fetched);
   Status Confirm(const Fetched& fetched);
   Status CheckTombstones(const std::vector<Bytes>& batches, WallTime now) const;

@@ -85,6 +85,21 @@ TEST_F(CopyTest, ItFollowsALogStartInsideABatch) {
   EXPECT_EQ(Fetch("", 31, 32), "start31 epoch3 ");
 }
 
+TEST_F(CopyTest, OffsetsThatTheSourceDeletedFirstAreReportedUntilTheyAreAccepted) {
+  const auto overtake = [this](int64_t start) {
+    Fetch("", start);
+    Fetch(At(start), start);
+    return copy.Report(now).missed;
+  };
+  copy.SetKeepRules(KeepRules{.counts_missed = true});
+  EXPECT_EQ(overtake(10), 0);
+  EXPECT_EQ(overtake(30), 18);
+  EXPECT_EQ(overtake(40), 26);
+  copy.SetKeepRules(KeepRules{.releases = 1, .counts_missed = true});
+  EXPECT_EQ(copy.Report(now).missed, 0);
+  EXPECT_EQ(overtake(50), 8);
+}
+
 TEST_F(CopyTest, NothingIsSkippedIfTheLogStartGoesBack) {
   Fetch("", 30);
   EXPECT_EQ(Fetch(At(30), 0), "");

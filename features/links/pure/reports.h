@@ -31,6 +31,7 @@ struct CopyReport {
   bool stuck = false;      // the problem has lasted for kStuckAfter
   Offset kept_before{-1};  // see Kept
   std::optional<metadata::Cut> cut = {};
+  int64_t missed = 0;  // offsets; see Missed
 };
 
 struct Remarks {

@@ -6,6 +6,7 @@ Method: two real brokers. A pause lets the source get ahead by a known amount.
 
 import contextlib
 import json
+import re
 import unittest
 
 import confluent_kafka
@@ -83,10 +84,22 @@ class Reports(PairTest):
         self.catch_up()
         self.assertEqual([offset for offset, *_ in read_records(self.node.address, topic)], [0, 1, 5])
         self.node.await_event(lambda: "link_keeps_records" in self.health(), 30, "a warning")
-        self.link("verify")
+        self.assertIn("link_missed_records", self.health())
+        self.assertIn("the source deleted 3 offsets before they were copied", self.link("verify").stdout)
         self.accept_loss(self.node, "link", "resume", self.name, announced=f"{topic}: ")
         self.node.await_event(lambda: bound(self.node, topic, EARLIEST) == 5, 30, "the log start follows")
-        self.node.await_event(lambda: "link_keeps_records" not in self.health(), 30, "the warning ends")
+        self.node.await_event(lambda: not re.search("link_(keeps|missed)_records", self.health()), 30, "the warnings end")
+
+    def test_groups_are_copied_unless_none_are_wanted_and_compared_in_any_case(self):
+        topic = self.topic("t")
+        commit(self.source, self.group, topic, 4)
+        self.link("create", "--source", self.source.address, "--topics", topic)
+        self.catch_up()
+        self.assertEqual(committed(self.node, self.group, topic), 4)
+        self.link("update", "--groups", "")
+        commit(self.source, f"{self.name}-late", topic, 5)
+        self.assertIn("the link copies no groups", self.link("verify", code=11).stdout)
+        self.link("verify", "--no-groups")
 
 
 class Rights(PairTest):
@@ -94,7 +107,7 @@ class Rights(PairTest):
     def make_node():
         return SecureNode(authorization=True)
 
-    def test_verify_needs_rights_only_on_the_topics(self):
+    def test_verify_fails_if_it_may_not_compare_the_groups(self):
         commit(self.source, self.group, self.topic("t"), 1)
         self.start_link()
         login = self.node.root / "login.properties"
@@ -104,7 +117,9 @@ class Rights(PairTest):
         # With the second right, the broker lists the group, and then denies its offsets.
         for right in (("read", "--topic", "*"), ("describe", "--cluster")):
             self.run_ctl(self.node, "acl", "create", "--allow-principal", "User:u", "--operation", *right)
-            self.assertIn("group offsets are not compared", self.link("verify", "--client-config", login, "--within", 0).stderr)
+            options = ("--client-config", login, "--within", 0)
+            self.assertIn("group offsets are not compared", self.link("verify", *options, code=1).stdout)
+            self.link("verify", *options, "--no-groups")
 
 
 class Export(PairTest):

@@ -10,11 +10,17 @@ namespace {
 
 constexpr uint8_t kCopyStateVersion = 1;
 constexpr uint8_t kLongCopyStateVersion = 2;
+constexpr uint8_t kCopyStateVersionWithMissed = 3;
 constexpr uint8_t kForgetsFlag = 1;
 constexpr uint8_t kSealedFlag = 2;
 constexpr uint8_t kDivergedFlag = 4;
 constexpr uint8_t kKeptFlag = 8;
 constexpr uint8_t kCutFlag = 16;
+
+uint8_t VersionOf(const CopyState& state) {
+  if (state.missed) return kCopyStateVersionWithMissed;
+  return state.kept || state.cut ? kLongCopyStateVersion : kCopyStateVersion;
+}
 
 WallTime TakeCopyTime(WireReader& in) { return WallTime(std::chrono::milliseconds(in.Take<int64_t>())); }
 
@@ -22,7 +28,7 @@ WallTime TakeCopyTime(WireReader& in) { return WallTime(std::chrono::millisecond
 
 Bytes EncodeCopyState(const CopyState& state) {
   WireWriter out;
-  out.Put(state.kept || state.cut ? kLongCopyStateVersion : kCopyStateVersion);
+  out.Put(VersionOf(state));
   out.Put(static_cast<uint8_t>((state.forgets_producers ? kForgetsFlag : 0) | (state.sealed ? kSealedFlag : 0) |
                                (state.diverged ? kDivergedFlag : 0) | (state.kept ? kKeptFlag : 0) |
                                (state.cut ? kCutFlag : 0)));
@@ -36,6 +42,11 @@ Bytes EncodeCopyState(const CopyState& state) {
     out.Put(state.kept->release);
   }
   if (state.cut) metadata::PutCut(&out, *state.cut);
+  if (state.missed) {
+    out.Put(state.missed->offsets);
+    out.Put(state.missed->before);
+    out.Put(state.missed->release);
+  }
   return Bytes::Copy(out.bytes());
 }
 
@@ -47,7 +58,8 @@ Result<CopyState> DecodeCopyState(ByteView bytes) {
 }
 
 Result<CopyState> TakeCopyState(WireReader& in) {
-  if (const auto version = in.Take<uint8_t>(); version != kCopyStateVersion && version != kLongCopyStateVersion)
+  const auto version = in.Take<uint8_t>();
+  if (version < kCopyStateVersion || version > kCopyStateVersionWithMissed)
     return Error{ErrorCode::kUnsupportedVersion, "a link entry has the unknown version " + std::to_string(version)};
   const auto flags = in.Take<uint8_t>();
   CopyState state{in.TakeId<Offset>(),         in.Take<int32_t>(),         TakeCopyTime(in),
@@ -55,6 +67,8 @@ Result<CopyState> TakeCopyState(WireReader& in) {
                   (flags & kDivergedFlag) != 0};
   if ((flags & kKeptFlag) != 0) state.kept = Kept{in.TakeId<Offset>(), TakeCopyTime(in), in.Take<int64_t>()};
   if ((flags & kCutFlag) != 0) state.cut = metadata::TakeCut(&in);
+  if (version == kCopyStateVersionWithMissed)
+    state.missed = Missed{in.Take<int64_t>(), in.TakeId<Offset>(), in.Take<int64_t>()};
   if (!in.ok()) return Error{ErrorCode::kCorrupt, "a link entry is malformed"};
   return state;
 }

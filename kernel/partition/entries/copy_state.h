@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The replicated state of a linked partition. Each kLink entry holds all of it; the position is the log's own end.
 //
-// entry := version:u8, flags:u8, offset:i64, epoch:i32, complete_at:i64, last_batch:u32 [kept] [cut]
+// entry := version:u8, flags:u8, offset:i64, epoch:i32, complete_at:i64, last_batch:u32 [kept] [cut] [missed]
 // kept  := before:i64, since:i64, release:i64
 // cut   := stable:i64, end:i64, last_batch:u32
-// The version is 2 if there is one of these two parts, which needs cluster version 4, and otherwise 1.
+// missed := offsets:i64, before:i64, release:i64
+// The version is 3 with `missed`, which needs cluster version 6; 2 with another of these parts, which needs cluster
+// version 4; and otherwise 1.
 #pragma once
 
 #include <optional>
@@ -26,6 +28,14 @@ struct Kept {
   friend bool operator==(const Kept&, const Kept&) = default;
 };
 
+// The source has deleted these offsets before the link could copy them. That is reported until an operator accepts it.
+struct Missed {
+  int64_t offsets = 0;
+  Offset before{0};     // the end of the last gap
+  int64_t release = 0;  // Link::releases at that time
+  friend bool operator==(const Missed&, const Missed&) = default;
+};
+
 struct CopyState {
   Offset offset{0};           // of the entry
   int32_t epoch = -1;         // the source's leader epoch of the batches that follow
@@ -36,6 +46,7 @@ struct CopyState {
   bool diverged = false;    // the source has lost records that the copy has
   std::optional<Kept> kept = {};
   std::optional<metadata::Cut> cut = {};  // nothing more is copied, though the seal may still be missing
+  std::optional<Missed> missed = {};      // an entry without it leaves the replicas' as it is
   friend bool operator==(const CopyState&, const CopyState&) = default;
 };
 
