@@ -19,6 +19,7 @@
 #include "tools/ctl/lag.h"
 #include "tools/ctl/omissions.h"
 #include "tools/ctl/output.h"
+#include "tools/ctl/where.h"
 
 namespace chronik::ctl {
 namespace {
@@ -169,10 +170,11 @@ std::string RemarkOn(const Json::Value& row) {
          " from read_committed consumers; see `chronikctl transaction list`";
 }
 
-// By topic. Only the brokers can count records that are gone, and their admin API needs the right to describe the
-// cluster. Null if they do not tell.
-Json::Value MissedRecords(const Globals& globals, const ListedGroup& group) {
+// By topic. Only the admin API can count records that are gone. Null if this client cannot use it, because the rest of
+// a description needs only rights on the group and its topics.
+Json::Value MissedRecords(Globals globals, const ListedGroup& group) {
   try {
+    ChooseAdminRoute(globals, /*one_broker=*/false);
     const Json::Value answer = GetAdmin(globals, "/v1/groups");
     for (const Json::Value& one : answer["groups"]) {
       if (one["id"] == group.id) return one.get("missed_records", Json::objectValue);
