@@ -111,14 +111,15 @@ class Check(PairTest):
         self.relay.edits["DescribeConfigs"] = hide
         self.assertIn(f"topic '{topic}': the source hides retention.bytes, retention.ms,", self.survey())
 
-    def test_unreachable_brokers_are_a_problem_only_if_none_responds(self):
+    def test_without_groups_unreachable_brokers_are_a_problem_only_if_none_responds(self):
         self.topic("orders")
         with contextlib.closing(socket.socket()) as deaf:
             deaf.bind(("127.0.0.1", 0))
             broker = {"node_id": 9, "host": "127.0.0.1", "port": deaf.getsockname()[1]}
-            options = ("--source", self.relay.address, "--topics", f"{self.name}-.*")
+            options = ("--source", self.relay.address, "--topics", f"{self.name}-.*", "--groups", "")
             self.relay.edits["Metadata"] = lambda _, response: response["brokers"].append(broker)
             self.assertIn("the check of broker 9 failed", self.link("check", *options).stdout)
+            self.link("check", *options[:-2], code=1)  # its groups are unknown
             self.relay.edits["Metadata"] = lambda _, response: response.update(brokers=[broker])
             self.assertIn("the check of broker 9 failed", self.link("check", *options, code=1).stdout)
 
