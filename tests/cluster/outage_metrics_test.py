@@ -2,15 +2,17 @@
 """Goal: the metrics and the status page that an outage is diagnosed with are true on every node."""
 
 import concurrent.futures
+import contextlib
 import json
 import struct
 import unittest
 
 from broker_metrics import scrape, total
-from chronik_process import wait_until
+from chronik_process import deadline_for, wait_until
 from cli.ctl_test import ctl as run_ctl
 from cluster.observed_cluster import ObservedCluster
 from cluster_nodes import await_healthy, ctl, read_all, request
+from confluent_kafka import Consumer, TopicPartition
 from confluent_kafka.admin import AdminClient
 
 
@@ -30,6 +32,24 @@ class Outage(unittest.TestCase):
                         "topic delete-records t --before end"]
             for done in pool.map(lambda command: ctl(survivor, *command.split()), commands):
                 self.assertEqual(done.returncode, 0, done)
+
+    def test_every_node_tells_what_a_group_has_skipped_on_any_leader(self):
+        with ObservedCluster() as cluster:
+            cluster.create("t", 3, replicas=1)
+            cluster.fill("t", 3, 10)
+            cluster.commit("g", "t", [1, 2, 3])
+            self.assertEqual(ctl(cluster.nodes[1], "topic", "delete-records", "t", "--before", 8, "--execute").returncode, 0)
+            consumer = Consumer({"bootstrap.servers": cluster.addresses, "group.id": "g", "auto.offset.reset": "earliest",
+                                 "log_level": 0})
+            with contextlib.closing(consumer):
+                consumer.assign([TopicPartition("t", partition) for partition in range(3)])
+                self.assertEqual(len(consumer.consume(6, deadline_for(30))), 6)
+
+            def described(node):
+                group = json.loads(ctl(node, "--format", "json", "group", "describe", "g").stdout)
+                return [row["committed_offset"] for row in group["partitions"]], group["missed_records"]
+            for node in cluster.nodes.values():
+                wait_until(lambda node=node: described(node) == ([10, 10, 10], {"t": 18}), 30, "the count is kept")
 
     def test_traffic_lag_and_errors(self):
         with ObservedCluster() as cluster:

@@ -134,7 +134,7 @@ def quiet_table(s):
 @story()
 def backfill(s):
     """A job fills a new table with the updates of a day long past. A reader that starts after it gets every update."""
-    topic = s.topic("table", configs={"cleanup.policy": "compact", "min.cleanable.dirty.ratio": 0.01})
+    topic = s.topic("history", configs={"cleanup.policy": "compact", "min.cleanable.dirty.ratio": 0.01})
     keys, writer = draw_keys(s), Writer(s)
     for value, age in ((OLD, 720), (b"newer", 710), (b"newest", 700)):
         writer.write(topic, [(key, value) for key in keys], timestamp=s.hours_ago(age))
