@@ -26,7 +26,6 @@ constexpr metadata::ClusterVersion kLenientVersion = 5;  // older nodes would re
 struct ValidatorService::Choice {
   bool only_warns() const { return mode == "warn"; }
   bool passes_unchecked() const { return mode == "warn" || mode == "lenient"; }
-  bool strict() const { return mode == "strict"; }
 
   std::string_view name;
   std::string_view argument;
@@ -63,14 +62,14 @@ Verdict ValidatorService::Check(const Write& write) {
   Judgement judgement = instance.validator->Judge(topic->name, choice.argument, *write.records);
   if (!judgement.hints.empty()) hints_.Share(found->first, std::move(judgement.hints));
   if (judgement.undecided) {
-    const bool lost_if_refused = write.acks == model::Acks::kNone && choice.strict();
+    // A validator that works will decide soon, as about an id that its registry does not know. So the producer retries.
+    const bool decides_soon = choice.mode == "lenient" && instance.validator->Trouble().empty();
+    const Choice applied = decides_soon ? Choice{choice.name, choice.argument, "reject"} : choice;
+    const bool lost_if_refused = write.acks == model::Acks::kNone && !applied.passes_unchecked();
     if (patience_[shard].Waits(topic->id, write.waited, lost_if_refused, partition.executor.Now()))
       return {.wait = true};
     ++instance.unchecked;
-    // A validator that works will decide soon, as about an id that its registry does not know. So the producer retries.
-    if (choice.mode == "lenient" && instance.validator->Trouble().empty())
-      return Undecided(write, {choice.name, choice.argument, "reject"}, *judgement.undecided);
-    return Undecided(write, choice, *judgement.undecided);
+    return Undecided(write, applied, *judgement.undecided);
   }
   if (!judgement.bad_records.empty()) {
     ++instance.invalid;
@@ -119,11 +118,10 @@ Verdict ValidatorService::Invalid(const Write& write, const Choice& choice,
 }
 
 // All clients retry after NOT_ENOUGH_REPLICAS, and know that nothing was written. With acks=0 a refusal loses the
-// batch, and so does a long wait, because the client times out and abandons its connection.
+// batch, a risk that its producer has accepted. The topic's consumers have not accepted a wrong record.
 Verdict ValidatorService::Undecided(const Write& write, const Choice& choice, const std::string& why) {
-  const bool retries = write.acks != model::Acks::kNone;
-  const bool passes = choice.passes_unchecked() || (!retries && !choice.strict());
-  const char* const refused = retries ? "postponed" : "dropped";
+  const bool passes = choice.passes_unchecked();
+  const char* const refused = write.acks != model::Acks::kNone ? "postponed" : "dropped";
   return Object(write, choice, passes ? "unchecked" : refused, passes, {ErrorCode::kNotEnoughReplicas, why});
 }
 

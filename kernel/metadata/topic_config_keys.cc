@@ -281,8 +281,7 @@ constexpr std::array kKeys = std::to_array<ConfigKey>({
     ChronikOnly(
         {"validator.mode", ConfigType::kString, "reject", kNoSynonym, kHonoured,
          "Whether a batch with an invalid record is refused, or only reported. `lenient` refuses it, and stores "
-         "a batch that cannot be checked. Only `strict` also drops a batch with `acks=0` that cannot be checked "
-         "for now.",
+         "a batch that cannot be checked. `strict` is another name for `reject`.",
          "reject|warn|strict|lenient"}),
 });
 

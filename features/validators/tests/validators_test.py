@@ -118,9 +118,10 @@ class Validators(ClusterTest):
             self.assertFalse(self.is_stored_without_acks(BAD))
         self.assertEqual(produce(self.client, "t", batch_of([GOOD]))["base_offset"], 2)
 
-    def test_only_strict_loses_a_batch_without_acks_and_without_a_verdict(self):
+    def test_by_default_no_batch_without_acks_is_stored_without_a_verdict(self):
         self.start_without_the_validator()
-        for mode, event in ("reject", "unchecked"), ("strict", "dropped"), ("warn", "unchecked +2"):
+        self.assertFalse(self.is_stored_without_acks(GOOD))
+        for mode, event in ("strict", "dropped +2"), ("lenient", "unchecked +1"), ("warn", "unchecked +2"):
             self.assertEqual(configure(self.client, "t", {"validator.mode": mode})["error_code"], 0)
             self.assertEqual(self.is_stored_without_acks(GOOD), mode != "strict")
             self.assertRegex(self.run_ctl(self.node, "event", "list", "--about", "record"), event)
