@@ -113,7 +113,7 @@ class OneNode(OwnersTest):
         self.apply("a.toml", SHOP + topic("shop.own"), "--execute")
         for name in ("empty", "old", "written", "read", "app-counts-changelog", "tmp.1"):
             self.command(f"topic create shop.{name}")
-        self.command("queue create shop.q --topic shop.written")
+        self.command("queue create shop.q --topic shop.written --dead-letters dead")
         self.command("group reset-offsets shop.app --topic shop.read --to latest --execute")
         producer = Producer({"bootstrap.servers": self.node.address})
         for name, timestamp in (("own", 0), ("written", 0), ("old", 1000)):  # 0 is the present
@@ -135,7 +135,9 @@ class OneNode(OwnersTest):
         plan = self.apply("b.toml", text + '[[quotas]]\nuser = "crm"\nproducer_byte_rate = 1', "--prune")
         self.assertEqual(plan["steps"], [])
         self.assertEqual([note.split(" keeps ")[1].split(",")[0] for note in plan["notes"] if " keeps " in note], [
-            "its progress in topic 'crm.u'", "share.auto.offset.reset=earliest", "share.delivery.count.limit=3",
+            "errors.deadletterqueue.copy.record.enable=true", "errors.deadletterqueue.topic.name=crm.t.dead",
+            "errors.deadletterqueue.wait=true", "its progress in topic 'crm.u'", "share.auto.offset.reset=earliest",
+            "share.delivery.count.limit=3", "share.isolation.level=read_committed", "share.retry.backoff.ms=5000",
             "consumer_byte_rate=2", "message.timestamp.type=LogAppendTime", "retention.ms=-1", "retention.ms=-1"])
 
     def test_one_file_of_a_folder_does_not_prune_the_others(self):

@@ -47,8 +47,8 @@ class FailingJobs:
         self.addCleanup(worker.kill)
         return worker
 
-    def start_queue(self, config, jobs):
-        self.run_ctl(self.node, "queue", "create", "workers", "--topic", "jobs", "--dead-letters", "dead", "--set", config)
+    def start_queue(self, jobs, *options):
+        self.run_ctl(self.node, "queue", "create", "workers", "--topic", "jobs", "--dead-letters", "dead", *options)
         producer = confluent_kafka.Producer({"bootstrap.servers": self.cluster.addresses, "enable.idempotence": True})
         for number, job in enumerate(jobs):
             producer.produce("jobs", job, partition=number % PARTITIONS)
@@ -74,7 +74,7 @@ class FailingJobs:
     def test_a_minute_of_failing_workers_loses_no_job(self):
         jobs = good_jobs(1000)
         self.outage.touch()
-        self.start_queue("share.retry.backoff.ms=5000", jobs)  # the last delivery comes 70 s after the second
+        self.start_queue(jobs)  # the last delivery comes 70 s after the second
         time.sleep(OUTAGE_SECONDS)
         self.outage.unlink()
         self.check_end(jobs, set())
@@ -83,7 +83,8 @@ class FailingJobs:
     def test_poison_jobs_cost_no_other(self):
         jobs = good_jobs(600)
         jobs[50::101] = poison = [b"poison%d" % number for number in range(6)]  # one in each partition
-        self.start_queue("share.heartbeat.interval.ms=1000", jobs)  # a dead worker keeps its partitions for two heartbeats
+        # A dead worker keeps its partitions for two heartbeats.
+        self.start_queue(jobs, "--set", "share.heartbeat.interval.ms=1000", "--set", "share.retry.backoff.ms=0")
         self.check_end(jobs, set(poison))
 
 

@@ -39,7 +39,9 @@ void AddQueueCreation(CLI::App* queues, const LinePtr& line) {
   create->add_option("--from", options->from, std::string("The first job: ") + kPositionHelp)
       ->default_val("beginning")
       ->type_name("WHERE");
-  create->add_option("--dead-letters", options->dead_letter_topic, "The topic for copies of the jobs that are given up")
+  create
+      ->add_option("--dead-letters", options->dead_letter_topic,
+                   "The topic for copies of the jobs that are given up; else TOPIC.dead")
       ->type_name("NAME");
   create->add_option("--set", options->configs, "A config of the queue; may be repeated")
       ->allow_extra_args(false)
@@ -66,7 +68,7 @@ void AddQueueConfigs(CLI::App* queues, const LinePtr& line) {
 
 void AddQueueExamples(CLI::App* app) {
   AddExamples(
-      app, {"chronikctl queue create mailers --topic mails --dead-letters dlq.mails", "chronikctl queue list",
+      app, {"chronikctl queue create mailers --topic mails", "chronikctl queue list",
             "chronikctl queue describe mailers", "chronikctl queue delete mailers",
             "chronikctl queue config get mailers", "chronikctl queue config set mailers share.delivery.count.limit=3",
             "chronikctl queue config delete mailers share.delivery.count.limit",

@@ -7,6 +7,7 @@
 #include "features/queues/ctl/queue.h"
 #include "features/queues/ctl/queue_checks.h"
 #include "features/queues/ctl/queue_config.h"
+#include "features/queues/ctl/queue_defaults.h"
 #include "features/queues/ctl/rights.h"
 #include "features/queues/pure/share_config.h"
 #include "kernel/metadata/config_value.h"
@@ -19,8 +20,6 @@
 
 namespace chronik::ctl {
 namespace {
-
-constexpr const char* kOffsetResetConfig = "share.auto.offset.reset";
 
 QueueConfigChanges RequestedConfigs(const NewQueueOptions& options) {
   QueueConfigChanges changes = ParseConfigChanges(options.configs);
@@ -107,7 +106,7 @@ void StartQueue(const Globals& globals, const std::string& group, const NewQueue
   AlterStartOffsets(globals, group, starts);
 }
 
-int QueueCreate(const Globals& globals, const std::string& group, const NewQueueOptions& options) {
+int QueueCreate(const Globals& globals, const std::string& group, NewQueueOptions options) {
   QueueConfigChanges changes = RequestedConfigs(options);
   ResolvePosition(KafkaCluster(globals), {}, "--from", options.from);  // checks the syntax
   RequireReadRights(globals, group, options.topic);
@@ -115,8 +114,9 @@ int QueueCreate(const Globals& globals, const std::string& group, const NewQueue
   std::set<std::string> topics = known.value_or(std::set<std::string>());
   const bool exists = !topics.insert(options.topic).second;
   const ConfigValues before = ReadQueueConfigs(globals, group);
-  // With the default, the queue would skip the first jobs of a topic that is deleted and created again.
-  if (!known && !before.contains(kOffsetResetConfig)) changes.try_emplace(kOffsetResetConfig, "earliest");
+  if (!known) AddQueueDefaults(globals, group, before, changes);
+  if (!known && !before.contains(kDeadLetterTopicConfig) && !changes.contains(kDeadLetterTopicConfig))
+    changes[kDeadLetterTopicConfig] = options.dead_letter_topic = DefaultLetterTopic(globals, options.topic);
   const ConfigValues configs = WithChanges(before, changes);
   RefuseLetterLoop(configs, topics);
   if (!exists) CheckStart(globals, group, options);

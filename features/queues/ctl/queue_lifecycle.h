@@ -12,7 +12,7 @@ namespace chronik::ctl {
 
 struct NewQueueOptions {
   std::string topic;
-  std::string dead_letter_topic;     // empty: none
+  std::string dead_letter_topic;     // empty: the one in the configs, or for a new queue TOPIC.dead
   int32_t partitions = -1;           // of a new topic; -1: the broker's default
   std::string from = "beginning";    // see ResolvePosition
   std::vector<std::string> configs;  // key=value
@@ -23,7 +23,7 @@ void CheckStart(const Globals& globals, const std::string& group, const NewQueue
 void StartQueue(const Globals& globals, const std::string& group, const NewQueueOptions& options);
 
 // Checks all steps before the first change. Keeps the topics and the progress that exist, so it can be repeated.
-int QueueCreate(const Globals& globals, const std::string& group, const NewQueueOptions& options);
+int QueueCreate(const Globals& globals, const std::string& group, NewQueueOptions options);
 // Keeps the position of the redrive, or a new queue of that name would send the same letters back again.
 int QueueDelete(const Globals& globals, const std::string& group);
 

@@ -15,7 +15,7 @@ from chronik_process import BUILD, Chronikd, deadline_for, wait_until
 from differential.wire import Connection
 from record_batches import Record, make_batch
 from secure_nodes import SecureNode
-from share_members import REJECT, ShareMember
+from share_members import REJECT, RELEASE, ShareMember
 
 GROUPS = '[groups]\noffsets_topic_partitions = 1\ninitial_rebalance_delay = "0s"\n'
 LETTER_TOPIC = "errors.deadletterqueue.topic.name"
@@ -133,8 +133,29 @@ class Commands(QueueTest):
         self.ctl("queue redrive keys --execute")
         self.assertEqual([row["key"] for row in self.rows("consume keys")], [None, None])
 
+    def test_a_queue_without_options_loses_no_job(self):
+        self.ctl("queue create safe --topic safe --partitions 1")
+        configs = json.loads(self.ctl("queue config get safe --format json"))["configs"]
+        self.assertEqual({name: config["value"] for name, config in configs.items() if config["from"] == "group"}, {
+            "share.auto.offset.reset": "earliest", "share.isolation.level": "read_committed", "share.retry.backoff.ms": "5000",
+            LETTER_TOPIC: "safe.dead", "errors.deadletterqueue.copy.record.enable": "true",
+            "errors.deadletterqueue.wait": "true"})
+        self.produce("safe", b"fails", b"bad")
+        worker = self.worker("safe")
+        self.assertEqual(worker.fetch(), [(0, 1, 1)])
+        self.assertEqual(worker.acknowledge((0, 1, RELEASE, REJECT)), 0)
+        self.assertEqual(worker.fetch(), [(0, 0, 2)])
+        wait_until(lambda: [row["value"] for row in self.rows("queue dead-letters safe")] == ["bad"], 30, "the letter")
+
+    def test_a_new_queue_keeps_the_configs_that_are_named(self):
+        self.ctl(f"queue create own --topic own --set {LETTER_TOPIC}= --set share.retry.backoff.ms=0")
+        self.ctl("queue create own --topic own")
+        self.assertNotIn("own.dead", self.ctl("topic list"))
+        self.assertRegex(self.ctl("queue config get own"), "backoff.ms +0 +group")
+
     def test_a_refused_creation_leaves_nothing(self):
         self.ctl("topic create there")
+        self.ctl("topic create there.dead")
         for arguments, code, says in (
                 (" --topic absent", 2, "must not be empty"),
                 ("absent --topic absent --from yesterday", 2, "yesterday"),
@@ -142,6 +163,7 @@ class Commands(QueueTest):
                 ("absent --topic absent --dead-letters a/b", 1, "a/b"),
                 (f"absent --topic absent --dead-letters absent.a --set {LETTER_TOPIC}=b", 2, "contradicts"),
                 (f"absent --topic absent --set {LETTER_TOPIC}=absent", 2, "without end"),
+                ("absent --topic there", 1, "'there.dead' exists, and takes no dead letters"),
                 ("absent --topic there --dead-letters absent --from 999", 1, "beyond the end"),
                 ("absent --topic there --dead-letters absent --partitions 7", 1, "not --partitions 7")):
             self.ctl(f"queue create {arguments}", code, says)
