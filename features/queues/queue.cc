@@ -370,7 +370,7 @@ void Queue::Commit() {
     OnData();
   }
   Bytes entry = share::ProgressTable::UpdateEntry(id_, progress);
-  const bool changed = !has_committed_ || context_.partition.context().state.shares().Differs(entry);
+  const bool changed = !has_committed_ || context_.partition.context().state.shares().IsReplaced(entry);
   auto done = [weak = weak_from_this(), progress = std::move(progress)](const Status& status) {
     if (const auto self = weak.lock()) self->OnCommitted(status, progress);
   };

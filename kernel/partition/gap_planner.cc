@@ -26,7 +26,7 @@ ProducerId ForgottenIn(const log::Entry& gap) {
 bool GapPlanner::CanRemove(const log::Entry& entry) {
   if (entry.meta.is_gap()) return entry.meta.index < limits_.batches_before;
   if (entry.meta.next_offset() >= limits_.log_end) return false;
-  if (entry.meta.kind == raft::EntryKind::kShare && shares_.Differs(entry.body)) {
+  if (entry.meta.kind == raft::EntryKind::kShare && shares_.IsReplaced(entry.body)) {
     if (entry.meta.index < limits_.batches_before) return true;
     ++leftovers_.empty_batches;
   }

@@ -2,12 +2,14 @@
 // The share groups of one partition, as a function of the kShare entries in its log.
 //
 // An update holds a group's whole progress, and names the group by the index of the entry that started it. It usually
-// takes about ten bytes, and one that a reset has overtaken has no effect (decision 57).
+// takes about ten bytes, and one that a reset has overtaken has no effect (decision 57). A large progress is updated
+// only now and then. Changes follow that update, and have no effect on any other.
 //
 //   entry := 1 name epoch:u64 progress        start
 //          | 2 id:varint progress             update
 //          | 3 name epoch:u64                 delete
 //          | 4 name epoch:u64 progress        start, from cluster version 5 on, with the higher limit on the groups
+//          | 5 id:varint snapshot:varint change     from cluster version 6 on; see progress_change.h
 //   table := count:u32 (name epoch:u64 id:u64 size:u32 progress)*
 #pragma once
 
@@ -32,7 +34,8 @@ class ProgressTable {
     std::string group;
     uint64_t epoch = 0;
     LogIndex id;
-    std::string encoded;  // followers never need more
+    std::string encoded;    // followers never need more
+    uint64_t snapshot = 0;  // that of `encoded`
 
     Progress progress() const { return *DecodeProgress(AsBytes(encoded)); }
   };
@@ -41,11 +44,11 @@ class ProgressTable {
   static Bytes StartEntry(const std::string& group, uint64_t epoch, const Progress& progress,
                           metadata::ClusterVersion version = metadata::kNewestClusterVersion);
   static Bytes UpdateEntry(LogIndex id, const Progress& progress);
+  static Bytes ChangeEntry(LogIndex id, const Progress& before, const Progress& after);
   static Bytes DeleteEntry(const std::string& group, uint64_t epoch);
   Status Apply(LogIndex index, ByteView entry);
-  // Whether the entry is an update with other progress than its group has now. If it is applied, a later one has
-  // replaced it.
-  bool Differs(ByteView entry) const;
+  // Whether an applied entry is an update or a change on which the present progress of its group does not build.
+  bool IsReplaced(ByteView entry) const;
 
   // For a log that is applied again from `next` on, and whose later offsets may get other records.
   void Rewind(Offset next);
@@ -60,6 +63,8 @@ class ProgressTable {
   Status Decode(WireReader& in);
 
  private:
+  Status ApplyChangeEntry(WireReader& in);
+
   std::vector<Row> rows_;
   bool used_ = false;
 };

@@ -3,12 +3,16 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "kernel/partition/entries/progress_table.h"
 
 namespace chronik::share {
 namespace {
+
+using namespace std::string_view_literals;
 
 struct ProgressTableTest : testing::Test {
   void Apply(const Bytes& entry) { ASSERT_TRUE(table.Apply(++index, entry).ok()); }
@@ -43,6 +47,27 @@ TEST_F(ProgressTableTest, ARewoundTableFollowsOnlyTheLogThatIsLeft) {
   EXPECT_EQ(start(), 9);
 }
 
+Progress WithBacklogs(int64_t start, std::vector<Backlog> backlogs) {
+  return {Offset(start), {{Offset(start), Offset(20), State::kDone}}, 0, 0, std::move(backlogs), /*snapshot=*/7};
+}
+
+const Progress kBefore = WithBacklogs(9, {{1, Offset(9), Offset(15), 3}, {3, Offset(10), Offset(11), 1}});
+const Progress kAfter = WithBacklogs(12, {{1, Offset(12), Offset(15), 2}, {2, Offset(19), Offset(20), 1}});
+
+TEST_F(ProgressTableTest, AChangeBuildsOnlyOnItsSnapshot) {
+  const Bytes whole = ProgressTable::UpdateEntry(LogIndex(1), kBefore);
+  const Bytes change = ProgressTable::ChangeEntry(LogIndex(1), kBefore, kAfter);
+  EXPECT_EQ(change.text(), "\5\1\7\236\277\361\37\14\0\0\0\2\0\6\0\1\0\2\0\0\2\0\0\0\0\0\0\0\23\1\1"sv);
+  for (const Bytes& entry : {ProgressTable::StartEntry("g", 5, {Offset(3)}), whole, change, change}) Apply(entry);
+  EXPECT_EQ(table.Find("g")->progress(), kAfter);
+  EXPECT_FALSE(table.IsReplaced(whole) || table.IsReplaced(change));
+
+  table.Rewind(Offset(15));
+  Apply(change);
+  EXPECT_EQ(table.Find("g")->progress(), Progress{Offset(12)});
+  EXPECT_TRUE(table.IsReplaced(whole) && table.IsReplaced(change));
+}
+
 TEST_F(ProgressTableTest, TheNumberOfGroupsIsLimited) {
   for (const auto& [version, most] : {std::pair<metadata::ClusterVersion, size_t>(4, 100), {5, 1000}}) {
     for (size_t i = 0; i <= most; ++i) Apply(ProgressTable::StartEntry(std::to_string(i), 1, {Offset(0)}, version));
@@ -55,7 +80,9 @@ TEST_F(ProgressTableTest, AnyChangedByteLeavesATableThatCanBeStored) {
   EXPECT_EQ(update.text(), "\x02\x01\x09\x04\x05\x03\x06");
   const Bytes first = ProgressTable::StartEntry("g", 5, {Offset(3)});
   Apply(first);
-  for (const Bytes& entry : {first, update}) {
+  const Bytes whole = ProgressTable::UpdateEntry(LogIndex(1), kBefore);
+  Apply(whole);
+  for (const Bytes& entry : {first, update, whole, ProgressTable::ChangeEntry(LogIndex(1), kBefore, kAfter)}) {
     for (size_t i = 0; i < entry.size() * 256; ++i) {
       std::string changed(entry.text());
       changed[i / 256] = static_cast<char>(i);
