@@ -16,7 +16,8 @@ namespace {
 constexpr size_t kHeldRecordBytes = records::ScanLimits().held_bytes;
 constexpr size_t kRecordOverheadBytes = 64;  // charges for the time that even an empty record takes
 
-// The scanner drops the very long keys of compressed batches, so all such keys count as the empty one.
+// The scanner drops the very long keys of compressed batches, so all such keys count as the empty one. Backlogs store
+// the hash, so it must never change.
 std::optional<share::Key> KeyOf(const records::RecordView& record) {
   if (!record.key) return std::nullopt;
   return records::HashKey(record.key->size() > kHeldRecordBytes ? ByteView() : *record.key, {}).low;

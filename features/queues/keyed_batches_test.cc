@@ -31,6 +31,13 @@ Bytes KeyedBatch(const std::string& keys, Codec codec, size_t value_bytes = 100)
   return batch.Build(Offset(10));
 }
 
+// Stored backlogs name their keys by it. The value is SipHash-2-4-128 of "a" with a key of zeros.
+TEST(KeyedBatches, TheHashOfAKeyStaysAsItIs) {
+  const std::array read{KeyedBatch("a", Codec::kNone)};
+  const std::array batches{share::Batch{Offset(10), Offset(11)}};
+  EXPECT_EQ(KeyedBatches().ReadKeys(read, batches, Offset(10), 1).records.at(0).key, 0xbea0379c744eccffU);
+}
+
 // All fields of each record, as text.
 std::vector<std::string> FieldsOf(const Bytes& batch) {
   std::vector<std::string> all;

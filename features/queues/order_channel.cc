@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 
+#include "features/queues/pure/backlogs.h"
 #include "features/queues/queues.h"
 #include "kernel/base/gather.h"
 #include "kernel/cluster/rpc.h"
@@ -167,7 +168,10 @@ share::Report OrderChannel::ReportOn(GroupId partition, const std::string& group
   // The stored progress of a group without workers does not know of deleted records.
   share::Delivery stored(row->progress());
   stored.OnLogStart(log_start);
-  const share::Progress progress = stored.progress();
+  share::Backlogs backlogs(row->progress().backlogs);
+  backlogs.OnLogStart(log_start);
+  share::Progress progress = stored.progress();
+  backlogs.AddTo(progress);
   const Queue* const queue = queues_.Find(partition, group);
   return {.start = std::max(progress.start, log_start),
           .leader_epoch = local->replicas().leader().epoch,

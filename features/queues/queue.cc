@@ -17,7 +17,10 @@ namespace {
 
 constexpr uint64_t kQueueReadBytesMin = 16 << 10;
 constexpr uint64_t kKeyReadBytesMax = 256 << 10;
-constexpr int64_t kKeysReadMin = 256;  // more than a small window takes, because some records may be done
+constexpr int64_t kKeysReadMin = 1024;   // more than a small window takes, because some records need no room there
+constexpr int kKeyReadsPerResponse = 4;  // while records are on offer
+constexpr int kReadsPerResponse = 64;
+constexpr int64_t kLocksPerKey = 4;  // a key with a backlog takes as much of a checkpoint
 constexpr size_t kBlockersListed = 10;
 constexpr int64_t kLocksWhenMemoryIsShort = 32;
 constexpr std::chrono::seconds kStallToReport{5};
@@ -25,8 +28,8 @@ constexpr std::chrono::milliseconds kWaitWithLocksMin{5};
 
 int64_t LocksMax(const QueueContext& context) {
   const int64_t groups = std::max<int64_t>(std::ssize(context.partition.context().state.shares()), 1);
-  return std::min(context.settings.locks_max,
-                  context.memory.exceeded() ? kLocksWhenMemoryIsShort : share::kLocksPerPartitionMax / groups);
+  const int64_t fair = share::kLocksPerPartitionMax / groups / (context.settings.in_key_order ? kLocksPerKey : 1);
+  return std::min(context.settings.locks_max, context.memory.exceeded() ? kLocksWhenMemoryIsShort : fair);
 }
 
 }  // namespace
@@ -35,10 +38,14 @@ Queue::Queue(QueueContext context, const share::ProgressTable::Row& row)
     : context_(std::move(context)),
       id_(row.id),
       term_(context_.partition.replica().soft_state().term),
-      delivery_(row.progress()) {}
+      delivery_(row.progress()),
+      in_key_order_(metadata::ShareSettingsOf(*context_.image, context_.group).in_key_order) {
+  if (const share::Progress stored = row.progress(); in_key_order_ || !stored.backlogs.empty())
+    keys_.emplace(stored, in_key_order_);
+  commit_due_ = keys_.has_value();
+}
 
 void Queue::Start() {
-  if (metadata::ShareSettingsOf(*context_.image, context_.group).in_key_order) keys_.emplace();
   dead_letters_ = std::make_shared<DeadLetterWriter>(context_, [this](const share::Run& run) {
     delivery_.Bury(run.first, run.end);
     OnData();
@@ -67,18 +74,23 @@ bool Queue::Refresh() {
   const bool outdated = std::exchange(image_version_, context_.image->version()) != context_.image->version();
   if (outdated) settings = metadata::ShareSettingsOf(*context_.image, context_.group);
   // The next queue starts from committed progress and without locks, as the order of keys requires.
-  if (settings.in_key_order != keys_.has_value()) {
+  if (settings.in_key_order != in_key_order_) {
     Close({ErrorCode::kInvalidRecordState, "share.ordering has changed, which ends all locks"});
     return false;
   }
-  const size_t bytes = delivery_.bytes() + (keys_ ? keys_->bytes() : 0);
+  const size_t bytes = delivery_.bytes() + writer_.bytes() + (keys_ ? keys_->bytes() : 0);
   context_.memory.Recount(std::exchange(counted_bytes_, bytes), bytes);
+  if (partition.replica.store().cluster_version() >= share::kBacklogVersion) {
+    writer_.AllowChanges();
+    if (keys_) keys_->AllowBacklogs();
+  }
   if (keys_) keys_->SetWindow(LocksMax(context_));
   delivery_.SetRules({settings.lock_duration, settings.deliveries_max, LocksMax(context_),
                       !settings.dead_letter_topic.empty(), settings.backoff, settings.backoff_max});
   if (outdated) delivery_.ShortenPauses(context_.shard.executor.Now());
   delay_.SetDelay(settings.delay);
   delivery_.OnLogStart(partition.log_start_offset());
+  if (keys_) keys_->OnLogStart(delivery_, partition.log_start_offset());
   return true;
 }
 
@@ -121,7 +133,9 @@ void Queue::Advance() {
   if (!waiters_.empty()) reader.Watch(reader.EndFor(committed_only), committed_only, self);
   ReportStall();
   ScheduleExpiry();
-  if (!committing_ && (delivery_.TakeChanged() || !gathered_.empty() || (keys_ && !has_committed_))) Commit();
+  commit_due_ |= delivery_.TakeChanged();
+  commit_due_ |= keys_ && keys_->TakeChanged();
+  if (!committing_ && (commit_due_ || !gathered_.empty())) Commit();
 }
 
 void Queue::ReportHoldings(std::vector<share::Holding> holdings) {
@@ -131,13 +145,13 @@ void Queue::ReportHoldings(std::vector<share::Holding> holdings) {
 
 // A stall that a short pause will end is not reported.
 void Queue::ReportStall() {
-  const bool stalled = delivery_.IsStalledByPauses(ReadableEnd()) &&
+  const Offset end = ReadableEnd();
+  const bool stalled = (keys_ ? keys_->IsStalledByPauses(delivery_, end) : delivery_.IsStalledByPauses(end)) &&
                        (stalled_ || delivery_.next_expiry() >= context_.shard.executor.Now() + kStallToReport);
   if (std::exchange(stalled_, stalled) == stalled) return;
   const partition::PartitionContext& partition = context_.partition.context();
-  const char* const records = keys_ ? "resting ones and the later ones of their keys" : "resting ones";
   const std::string text = "share group '" + Printable(context_.group) + "' gets no new records of " +
-                           partition.name() + ", because " + records + " have used up its " +
+                           partition.name() + ", because resting ones have used up its " +
                            std::to_string(LocksMax(context_)) + " locks";
   context_.stalls.Set(partition.ref.group, context_.group, stalled ? text : "");
 }
@@ -193,7 +207,7 @@ std::vector<share::Held> Queue::ListHeld() const {
 // Begins a read for the first waiter that can get records. False if there is none.
 bool Queue::ServeNext() {
   if (waiters_.empty() || !HasOffer()) return false;
-  if (keys_ && PrepareKeys()) return true;
+  if (keys_ && PrepareKeys(key_reads_ < kKeyReadsPerResponse)) return true;
   const Offset end = DeliverableEnd();
   const int64_t sharers = keys_ ? std::ssize(waiters_) : 1;
   for (auto at = waiters_.begin(); at != waiters_.end(); ++at) {
@@ -204,25 +218,36 @@ bool Queue::ServeNext() {
 
     const bool exact = request.exact || keys_;
     const share::Demand demand{request.holder, {offer->from, records, offer->alone}, exact, request.range_size};
-    const uint64_t expected = std::max(static_cast<uint64_t>(records) * record_bytes_ / 8 * 9, kQueueReadBytesMin);
-    const uint64_t max_bytes = std::min(expected, request.max_bytes);
-    auto on_read = [weak = weak_from_this(), waiter = *at, demand](const Result<std::vector<Bytes>>& read) {
-      const auto self = weak.lock();
-      if (self && self->Refresh() && read.ok() && !read->empty()) {
-        self->OnRead(waiter, demand, *read);
-      } else {
-        waiter.fetch->Settle(waiter.item, demand.offer.records, {ErrorOf(read)});
-      }
-      if (!self) return;
-      self->reading_ = false;
-      self->Advance();
-    };
+    Serving serving{std::move(*at), records, demand};
     waiters_.erase(at);
     reading_ = true;
-    ReadBatches(context_, demand.offer.from, max_bytes, std::move(on_read));
+    key_reads_ = 0;
+    ReadFor(std::move(serving));
     return true;
   }
-  return false;
+  return keys_ && PrepareKeys(true);
+}
+
+void Queue::ReadFor(Serving serving) {
+  const share::Offer offer = serving.demand.offer;
+  const uint64_t expected = std::max(static_cast<uint64_t>(offer.records) * record_bytes_ / 8 * 9, kQueueReadBytesMin);
+  const uint64_t max_bytes = std::min(expected, serving.waiter.fetch->request().max_bytes);
+  auto on_read = [weak = weak_from_this(),
+                  serving = std::move(serving)](const Result<std::vector<Bytes>>& read) mutable {
+    const auto self = weak.lock();
+    const bool open = self && self->Refresh();
+    const bool has_read = read.ok() && !read->empty();
+    if (open && has_read && self->Acquire(serving, *read)) return self->ReadFor(std::move(serving));
+    if (open && (has_read || !serving.outcome.acquired.empty())) {
+      self->EndServing(std::move(serving));
+    } else {
+      serving.waiter.fetch->Settle(serving.waiter.item, serving.reserved, {ErrorOf(read)});
+    }
+    if (!self) return;
+    self->reading_ = false;
+    self->Advance();
+  };
+  ReadBatches(context_, offer.from, max_bytes, std::move(on_read));
 }
 
 // Describes the batches of a read, up to the first that is delayed.
@@ -249,7 +274,10 @@ std::vector<share::Batch> Queue::Admit(Offset from, const std::vector<Bytes>& re
   return batches;
 }
 
-void Queue::OnRead(Waiter waiter, const share::Demand& demand, const std::vector<Bytes>& read) {
+// Returns whether another read should follow. Otherwise a key that is far behind would get every response to itself.
+bool Queue::Acquire(Serving& serving, const std::vector<Bytes>& read) {
+  Waiter& waiter = serving.waiter;
+  share::Demand& demand = serving.demand;
   std::vector<share::Batch> batches = Admit(demand.offer.from, read);
   if (keys_) {
     keys_->Clip(batches);
@@ -260,19 +288,33 @@ void Queue::OnRead(Waiter waiter, const share::Demand& demand, const std::vector
     }
   }
 
-  model::ShareFetchOutcome outcome;
   std::vector<size_t> sent;
-  outcome.acquired = delivery_.Acquire(demand, batches, context_.shard.executor.Now(), [&](size_t i) {
+  const auto acquired = delivery_.Acquire(demand, batches, context_.shard.executor.Now(), [&](size_t i) {
     if (!waiter.fetch->TakeBytes(read[i].size())) return false;
     sent.push_back(i);
     waiter.floor = records::BatchView::Parse(read[i])->next_offset();
     return true;
   });
   // In key order, a whole batch would travel once for each record of its most frequent key.
-  for (const size_t i : sent) outcome.records.Append(keys_ ? keyed_batches_.Cut(read[i], outcome.acquired) : read[i]);
+  for (const size_t i : sent) serving.outcome.records.Append(keys_ ? keyed_batches_.Cut(read[i], acquired) : read[i]);
+  for (const share::Acquired& range : acquired) {
+    serving.outcome.acquired.push_back(range);
+    demand.offer.records -= range.end - range.first;
+  }
   ReportHoldings(delivery_.holdings());
-  if (!outcome.acquired.empty()) return HandOut(std::move(waiter), demand.offer.records, std::move(outcome));
-  if (waiter.fetch->Unreserve(demand.offer.records)) waiters_.push_front(std::move(waiter));
+
+  if (!keys_ || acquired.empty() || demand.offer.records <= 0) return false;
+  if (++serving.reads == kReadsPerResponse || keyed_batches_.is_exhausted()) return false;
+  const std::optional<share::Offer> more = delivery_.Next(demand.holder, waiter.floor, DeliverableEnd());
+  if (!more || more->alone) return false;
+  demand.offer = {more->from, std::min(more->records, demand.offer.records)};
+  return true;
+}
+
+void Queue::EndServing(Serving serving) {
+  if (!serving.outcome.acquired.empty())
+    return HandOut(std::move(serving.waiter), serving.reserved, std::move(serving.outcome));
+  if (serving.waiter.fetch->Unreserve(serving.reserved)) waiters_.push_front(std::move(serving.waiter));
 }
 
 // A deposed leader would hand out records that its successor has seen accepted.
@@ -292,14 +334,13 @@ void Queue::HandOut(Waiter waiter, int64_t reserved, model::ShareFetchOutcome ou
 
 // --- key order
 
-// The window stays empty until the first commit: an entry of an earlier queue could still undo a finished record.
 std::optional<Offset> Queue::NextKeyRead() const {
-  return keys_ && has_committed_ ? keys_->NextRead(delivery_, delay_.Limit(ReadableEnd())) : std::nullopt;
+  return keys_ ? keys_->NextRead(delivery_, delay_.Limit(ReadableEnd())) : std::nullopt;
 }
 
 // Lets the shard's other tasks run, or begins a read of keys. False if neither is due.
-bool Queue::PrepareKeys() {
-  const std::optional<Offset> from = NextKeyRead();
+bool Queue::PrepareKeys(bool may_read) {
+  const std::optional<Offset> from = may_read ? NextKeyRead() : std::nullopt;
   if (!from && !keyed_batches_.is_exhausted()) return false;
   reading_ = true;
   const auto then_advance = [weak = weak_from_this()](auto step) {
@@ -315,7 +356,8 @@ bool Queue::PrepareKeys() {
     context_.shard.executor.Post(then_advance([](Queue& self) { self.keyed_batches_.RenewBudget(); }));
     return true;
   }
-  const uint64_t expected = static_cast<uint64_t>(keys_->room()) * record_bytes_;
+  const uint64_t expected = static_cast<uint64_t>(std::max(keys_->room(), kKeysReadMin)) * record_bytes_;
+  ++key_reads_;
   ReadBatches(context_, *from, std::clamp(expected, kQueueReadBytesMin, kKeyReadBytesMax),
               then_advance([from = *from](Queue& self, const auto& read) { self.OnKeysRead(from, read); }));
   return true;
@@ -326,8 +368,9 @@ void Queue::OnKeysRead(Offset from, const Result<std::vector<Bytes>>& read) {
   if (read.ok() && !read->empty()) {
     const auto most = static_cast<size_t>(std::max(keys_->room(), kKeysReadMin));
     const KeyedBatches::Keys keys = keyed_batches_.ReadKeys(*read, Admit(from, *read), from, most);
-    keys_->Learn(delivery_, keys.records, keys.end);
+    keys_->Learn(delivery_, from, keys.records, keys.end);
   } else if (!waiters_.empty()) {
+    key_reads_ = kKeyReadsPerResponse;
     waiters_.front().fetch->Settle(waiters_.front().item, 0, {ErrorOf(read)});
     waiters_.pop_front();
   }
@@ -363,27 +406,26 @@ void Queue::Acknowledge(const model::ShareAcknowledgeItem& item, Callback<Status
 void Queue::Commit() {
   CHRONIK_CHECK(!committing_ && in_flight_.empty()) << "a queue has two entries in flight";
   committing_ = true;
+  commit_due_ = false;
   in_flight_ = std::exchange(gathered_, {});
-  share::Progress progress = delivery_.progress();
+  share::Progress progress = keys_ ? keys_->BeginCommit(delivery_) : delivery_.progress();
   if (keys_ && CHRONIK_MUTANT(keys_are_freed_before_commit)) {
-    keys_->OnCommitted(delivery_, progress);
+    keys_->OnCommitted(delivery_);
     OnData();
   }
-  Bytes entry = share::ProgressTable::UpdateEntry(id_, progress);
-  const bool changed = !has_committed_ || context_.partition.context().state.shares().IsReplaced(entry);
+  std::optional<Bytes> entry = writer_.Write(progress, context_.partition.replica().applied().index);
   auto done = [weak = weak_from_this(), progress = std::move(progress)](const Status& status) {
     if (const auto self = weak.lock()) self->OnCommitted(status, progress);
   };
-  if (!changed) return context_.partition.reader().ConfirmRead(std::move(done));
-  CommitShareEntry(context_.partition, std::move(entry), std::move(done));
+  if (!entry) return context_.partition.reader().ConfirmRead(std::move(done));
+  CommitShareEntry(context_.partition, *std::move(entry), std::move(done));
 }
 
 void Queue::OnCommitted(const Status& status, const share::Progress& progress) {
   if (!status.ok()) Close(status.error());
   if (!Refresh()) return;
   committing_ = false;
-  has_committed_ = true;
-  if (keys_) keys_->OnCommitted(delivery_, progress);
+  if (keys_) keys_->OnCommitted(delivery_);
   for (Callback<Status>& done : std::exchange(in_flight_, {})) done({});
   dead_letters_->OnCommitted(progress, LocksMax(context_));
   OnData();

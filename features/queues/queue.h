@@ -15,6 +15,7 @@
 #include "features/queues/pure/delay_gate.h"
 #include "features/queues/pure/delivery.h"
 #include "features/queues/pure/key_gate.h"
+#include "features/queues/pure/progress_writer.h"
 #include "features/queues/pure/share_requests.h"
 #include "features/queues/queue_context.h"
 #include "kernel/base/timer.h"
@@ -50,6 +51,15 @@ class Queue final : public partition::DataWatcher, public std::enable_shared_fro
   std::vector<share::Blocker> ListBlockers() const;
 
  private:
+  // The records for one waiter. In key order they may lie far apart, and take several reads.
+  struct Serving {
+    Waiter waiter;
+    int64_t reserved = 0;
+    share::Demand demand;  // of the next read
+    int reads = 0;
+    model::ShareFetchOutcome outcome = {};
+  };
+
   void OnData() override;
   void Advance();
   void ReportHoldings(std::vector<share::Holding> holdings);
@@ -59,11 +69,13 @@ class Queue final : public partition::DataWatcher, public std::enable_shared_fro
   Offset DeliverableEnd() const;
   std::optional<Offset> NextKeyRead() const;
   bool ServeNext();
-  bool PrepareKeys();
+  bool PrepareKeys(bool may_read);
+  void ReadFor(Serving serving);
   void OnKeysRead(Offset from, const Result<std::vector<Bytes>>& read);
   void ShortenWait(ShareFetch& fetch) const;
   std::vector<share::Batch> Admit(Offset from, const std::vector<Bytes>& read);
-  void OnRead(Waiter waiter, const share::Demand& demand, const std::vector<Bytes>& read);
+  bool Acquire(Serving& serving, const std::vector<Bytes>& read);
+  void EndServing(Serving serving);
   void HandOut(Waiter waiter, int64_t reserved, model::ShareFetchOutcome outcome);
   void Commit();
   void OnCommitted(const Status& status, const share::Progress& progress);
@@ -73,7 +85,9 @@ class Queue final : public partition::DataWatcher, public std::enable_shared_fro
   const Term term_;
   share::Delivery delivery_;
   share::DelayGate delay_;
-  std::optional<share::KeyGate> keys_;  // with share.ordering=key
+  const bool in_key_order_;
+  std::optional<share::KeyGate> keys_;  // in key order, and for the backlogs that it has left
+  share::ProgressWriter writer_{id_};
   KeyedBatches keyed_batches_;
   std::shared_ptr<DeadLetterWriter> dead_letters_;
   std::optional<uint64_t> image_version_;  // of the settings
@@ -84,13 +98,14 @@ class Queue final : public partition::DataWatcher, public std::enable_shared_fro
 
   std::list<Waiter> waiters_;
   uint64_t record_bytes_ = 1024;  // in the last read; it sizes the next one
+  int key_reads_ = 0;             // since a waiter was last served
   bool reading_ = false;
   bool advancing_ = false;
 
   std::vector<Callback<Status>> gathered_;  // wait for the next entry
   std::vector<Callback<Status>> in_flight_;
   bool committing_ = false;
-  bool has_committed_ = false;  // so no entry of an earlier queue is in flight
+  bool commit_due_ = false;
 
   Timer expiry_timer_{context_.shard.executor};
   Instant expiry_;

@@ -76,7 +76,7 @@ void Delivery::Finish(Span& span) {
 // The number of records that may be delivered from the frontier on.
 int64_t Delivery::Room() const {
   int64_t room = rules_.locks_max;
-  for (const Span& span : spans_) room -= span.state != State::kDone ? span.size() : 0;
+  for (const Span& span : spans_) room -= span.state != State::kDone && !span.blocked ? span.size() : 0;
   return std::max<int64_t>(room, 0);
 }
 
@@ -251,6 +251,26 @@ void Delivery::SetBlocked(std::span<const Offset> offsets, bool blocked) {
   if (!offsets.empty()) Tidy();
 }
 
+void Delivery::SetAside(std::span<const Offset> offsets) {
+  for (const Offset offset : offsets) {
+    Span& span = Cut(offset, offset + 1).front();
+    CHRONIK_CHECK(span.is_free() && span.deliveries == 0) << "offset " << offset << " has been delivered";
+    span.state = State::kDone;
+  }
+  if (!offsets.empty()) Tidy();
+}
+
+void Delivery::BringBack(std::span<const Offset> offsets) {
+  if (offsets.empty()) return;
+  if (const Offset first = std::ranges::min(offsets); first < start_)
+    spans_.insert(spans_.begin(), Span{{first, std::exchange(start_, first), State::kDone}});
+  for (const Offset offset : offsets) {
+    Span& span = Cut(offset, offset + 1).front();
+    if (span.state == State::kDone) span.state = State::kAvailable;
+  }
+  Tidy();
+}
+
 void Delivery::SkipGaps(std::span<const Range> gaps) {
   for (const Range& gap : gaps) Skip(gap.first, gap.end);
   if (!gaps.empty()) Tidy();
@@ -291,11 +311,12 @@ std::optional<Instant> Delivery::next_expiry() const {
   return next;
 }
 
-bool Delivery::IsStalledByPauses(Offset end) const {
+bool Delivery::IsStalledByPauses(Offset end) const { return frontier() < end && Room() == 0 && WaitsForPauses(); }
+
+bool Delivery::WaitsForPauses() const {
   const auto rests = [](const Span& span) { return span.holder == 0 && span.until; };
   const auto can_move = [](const Span& span) { return span.holder != 0 || span.is_free(); };
-  return frontier() < end && Room() == 0 && std::ranges::any_of(spans_, rests) &&
-         std::ranges::none_of(spans_, can_move);
+  return std::ranges::any_of(spans_, rests) && std::ranges::none_of(spans_, can_move);
 }
 
 uint64_t Delivery::locks() const {

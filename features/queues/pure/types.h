@@ -50,7 +50,7 @@ struct Held {
 // The first unfinished record of a key, in a queue in key order.
 struct Blocker {
   Offset offset;
-  int64_t waiting = 0;  // later records of its key within the window
+  int64_t waiting = 0;  // later records of its key that the leader has read
   int64_t window = 0;
   friend bool operator==(const Blocker&, const Blocker&) = default;
 };

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Goal: with share.ordering=key, a record comes only when the earlier ones of its key are done, and operators see which key
-holds up a queue. (B38)
+"""Goal: with share.ordering=key, a record comes only when the earlier ones of its key are done, no key holds up another,
+and operators see which keys wait. (B38)
 
 Method: single requests to a real broker. The swarm covers faults, and interop_key_order_test.py real clients.
 """
@@ -101,19 +101,80 @@ class KeyOrder(ClusterTest):
         self.run_ctl(self.node, "topic", "create", "dead", "--config", "errors.deadletterqueue.group.enable=true")
         self.assertEqual(offsets_of(member.fetch((2, 2, ACCEPT))), [1])
 
-    def test_a_failing_key_that_fills_the_window_is_named(self):
+    def describe(self):
+        return json.loads(self.run_ctl(self.node, "queue", "describe", "g", "--format", "json"))
+
+    def drain(self, member, jobs):
+        """Accepts so many jobs, and returns their offsets."""
+        offsets = []
+        while len(offsets) < jobs:
+            ranges = wait_until(member.fetch, 30, "records")
+            self.assertEqual(member.acknowledge(*((first, last, ACCEPT) for first, last, _ in ranges)), 0)
+            offsets += offsets_of(ranges)
+        return offsets
+
+    def stick(self, waiting):
+        """Returns a member of a queue whose job 0 rests, with so many of its key behind it."""
         member = self.start(LONG_PAUSE | {"share.partition.max.record.locks": 4})
-        self.produce("hhhaahb")
+        self.produce("h" * (1 + waiting))
+        self.assertEqual(offsets_of(member.fetch()), [0])
+        self.assertEqual(member.acknowledge((0, 0, RELEASE)), 0)
+        self.produce("ab")
+        self.assertEqual(self.drain(member, 2), [waiting + 1, waiting + 2])
+        return member
+
+    def test_a_failing_key_holds_up_no_other_and_keeps_its_jobs_through_a_crash(self):
+        self.stick(200)
+        self.node.kill()
+        self.node.start()
+        member = self.member()
+        self.produce("hc")
+        self.assertEqual(self.drain(member, 1), [204])
+        described = self.describe()
+        self.assertEqual(described["blockers"],
+                         [{"topic": "t", "partition": 0, "offset": 0, "waiting": 201, "window": 4, "key": "h"}])
+        self.assertEqual([(row["start_offset"], row["lag"]) for row in described["partitions"]], [(0, 202)])
+        self.assertRegex(self.run_ctl(self.node, "queue", "describe", "g"), r"WAITING +WINDOW +KEY\nt +0 +0 +201 +4 +h\n")
+        self.configure({"share.retry.backoff.ms": 1})
+        self.assertEqual(self.drain(member, 202), [*range(201), 203])
+
+    def test_waiting_jobs_outlast_the_key_order(self):
+        member = self.stick(10)
+        self.configure({"share.ordering": "none"})
+        self.assertEqual(offsets_of(member.fetch()), [1, 2, 3])
+        self.assertEqual(member.acknowledge((1, 3, ACCEPT)), 0)
+        self.assertEqual(self.drain(member, 7), list(range(4, 11)))
+
+    def test_deleted_waiting_jobs_count_as_given_up(self):
+        member = self.stick(10)
+        self.run_ctl(self.node, "topic", "delete-records", "t", "--before", 9, "--execute")
+        self.assertEqual(self.drain(member, 2), [9, 10])
+        wait_until(lambda: [(row["lag"], row["given_up"]) for row in admin(self.node, "GET", "/v1/queues")[1]["queues"]] ==
+                   [(0, 9)], 30, "the figures")
+
+    def test_a_key_that_is_far_behind_shares_its_response(self):
+        member = self.start()
+        for _ in range(20):
+            self.produce("h" * 10, size=1000)
+        self.produce("a")
+        self.assertEqual(offsets_of(member.fetch()), [0, 200])
+
+    def test_a_failing_key_fills_the_window_until_the_upgrade(self):
+        self.start_node("--version-compat=5")
+        self.configure({"share.ordering": "key", "share.partition.max.record.locks": 4} | LONG_PAUSE)
+        member = self.member().join()
+        self.produce("hhhaahhb")
         self.assertEqual(offsets_of(member.fetch()), [0, 3])
         self.assertEqual(offsets_of(member.fetch((0, 0, RELEASE), (3, 3, ACCEPT))), [4])
         self.assertEqual(member.fetch((4, 4, ACCEPT), max_wait_ms=0), [])
-        self.await_warning_of("the later ones of their keys")
-        described = json.loads(self.run_ctl(self.node, "queue", "describe", "g", "--format", "json"))
-        self.assertEqual(described["blockers"],
-                         [{"topic": "t", "partition": 0, "offset": 0, "waiting": 3, "window": 4, "key": "h"}])
-        self.assertRegex(self.run_ctl(self.node, "queue", "describe", "g"), r"WAITING +WINDOW +KEY\nt +0 +0 +3 +4 +h\n")
-        self.configure({"share.partition.max.record.locks": 5})
-        self.assertEqual(self.await_offsets(member), [6])
+        self.await_warning_of("resting ones have used up")
+        self.node.args.remove("--version-compat=5")
+        self.node.restart()
+        self.run_ctl(self.node, "cluster", "upgrade", "finalize")
+        member = self.member()
+        self.assertEqual(self.drain(member, 1), [7])
+        self.configure({"share.retry.backoff.ms": 1})
+        self.assertEqual(self.drain(member, 5), [0, 1, 2, 5, 6])
 
     def test_a_response_has_only_the_acquired_records(self):
         member = self.start()
