@@ -58,6 +58,7 @@ BENCHMARKS = [
     Benchmark("slow_disk", "the cost of one slow disk of three for the clients"),
     Benchmark("slow_syncs", "both durabilities with a delay added to each sync"),
     Benchmark("stores", "the log stores side by side"),
+    Benchmark("stuck_key", "the rate of a queue's other keys while a million jobs of one key wait"),
     Benchmark("telemetry", "the pushes of clients that a node forwards to a distant collector, and its memory"),
     Benchmark("time_targets", "failover gaps, restart times and latencies beside their targets"),
     Benchmark("topics", "the time to create a topic as a cluster fills"),
