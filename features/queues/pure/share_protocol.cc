@@ -15,7 +15,7 @@ namespace {
 constexpr Milliseconds kIntervalWhileStarting{100};
 // A member is overdue after two heartbeat intervals and this time.
 constexpr Milliseconds kHeartbeatGrace{1000};
-// This applies until a member's first heartbeat to a new coordinator.
+// This applies until a member's first heartbeat to a new coordinator, unless the group has its own.
 constexpr Milliseconds kFirstSessionTimeout{45000};
 constexpr size_t kShareMembersMax = 1000;  // Kafka's group.share.max.size
 
@@ -89,7 +89,7 @@ const char* MistakeOf(const ShareGroupHeartbeat& request) {
 void ShareProtocol::Start(Group& group) {
   ShareGroup& state = *group.share();
   ShareRuntime& runtime = RuntimeOf(state);
-  const Instant end = core_.now.mono + kFirstSessionTimeout;
+  const Instant end = core_.now.mono + topics_.SessionTimeoutOf(group.name, kShareType).value_or(kFirstSessionTimeout);
   for (const auto& [id, member] : state.members) runtime.sessions[id] = {end, end};
   orders_.SendIn(group, Duration(0));
 }

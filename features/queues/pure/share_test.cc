@@ -104,6 +104,15 @@ TEST_F(ShareGroupTest, ADeletedGroupIsHiddenUntilItsPartitionsHaveHeard) {
   EXPECT_EQ(c.coordinator().group_count(), 0U);
 }
 
+TEST_F(ShareGroupTest, ANewCoordinatorKeepsTheGroupsOwnSessionTimeout) {
+  c.topics.session_timeout = std::chrono::minutes(5);
+  Start();
+  const int32_t epoch = Beat().epoch;
+  c.Fail();
+  c.Advance(std::chrono::minutes(4));
+  EXPECT_EQ(Beat(epoch).error, GroupError::kNone);
+}
+
 TEST_F(ShareGroupTest, MembersStayWhileNothingCanBeWritten) {
   Start();
   const int32_t epoch = Beat().epoch;
