@@ -47,7 +47,7 @@ OffsetMap Wanted(const KafkaCluster& cluster, const GroupOptions& options, const
   }
   const auto [offset, timestamp] = ParsePosition("--to", options.to);
   if (offset) {
-    CheckOffsetIsNoTime("--to", *offset, cluster.Offsets(partitions, kLatest));
+    RefuseOffsetBeyondEnds("--to", *offset, cluster.Offsets(partitions, kLatest));
     return everywhere(*offset);
   }
   if (timestamp < 0) return everywhere(timestamp == kLatest ? kFarthest : 0);

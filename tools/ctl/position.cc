@@ -101,7 +101,7 @@ Position ParsePosition(const std::string& option, const std::string& where, Futu
   return {std::nullopt, time};
 }
 
-void CheckOffsetIsNoTime(const std::string& option, int64_t offset, const std::map<TopicPartition, int64_t>& ends) {
+void RefuseOffsetBeyondEnds(const std::string& option, int64_t offset, const std::map<TopicPartition, int64_t>& ends) {
   if (ends.empty() || std::ranges::any_of(ends, [offset](const auto& end) { return offset <= end.second; })) return;
   const std::string number = std::to_string(offset);
   const std::string advice = LooksLikeTime(offset) ? "for a time, write @" + number : "for the end, write end";
@@ -114,7 +114,7 @@ std::map<TopicPartition, int64_t> ResolvePosition(const KafkaCluster& cluster,
   std::map<TopicPartition, int64_t> offsets;
   const auto [offset, timestamp] = ParsePosition(option, where, future);
   if (offset) {
-    if (LooksLikeTime(*offset)) CheckOffsetIsNoTime(option, *offset, cluster.Offsets(partitions, kLatest));
+    if (LooksLikeTime(*offset)) RefuseOffsetBeyondEnds(option, *offset, cluster.Offsets(partitions, kLatest));
     for (const TopicPartition& partition : partitions) offsets[partition] = *offset;
     return offsets;
   }

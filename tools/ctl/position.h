@@ -33,7 +33,7 @@ enum class Future : uint8_t { kRefused, kAllowed };
 // Takes the forms of kPositionHelp. Failure(kUsage) names `option`.
 Position ParsePosition(const std::string& option, const std::string& where, Future future = Future::kRefused);
 // Failure(kUsage) if the offset is beyond all `ends`. It is then a mistake, such as a time without its '@'.
-void CheckOffsetIsNoTime(const std::string& option, int64_t offset, const std::map<TopicPartition, int64_t>& ends);
+void RefuseOffsetBeyondEnds(const std::string& option, int64_t offset, const std::map<TopicPartition, int64_t>& ends);
 
 // The offset that `where` means in each partition. A time after the last record means the end. Failure(kNotReachable)
 // if a leader does not answer.
