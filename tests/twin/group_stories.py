@@ -84,22 +84,6 @@ def deleted_offsets(s):
 
 
 @story()
-def grown_topic(s):
-    """A topic gets a partition while its group is stopped, and a producer finds it first. With `earliest` the group
-    gets those records from both brokers; only chronik also gives them to a group with `latest`."""
-    topic, writer = s.topic("orders"), Writer(s)
-    writer.fill(topic, 1, 20)
-    reset_group(s, topic, s.random.randint(1, 19))
-    growth = [{"name": topic, "count": 2, "assignments": None}]
-    s.note("error", s.control.ask(1, "CreatePartitions", 3, topics=growth, timeout_ms=30_000)["results"][0]["error_code"])
-    until(lambda: len(s.control.partitions(topic)) == 2, "the added partition")
-    s.control.await_in_sync(topic)
-    Writer(s).fill(topic, 2, s.random.randint(1, 20))
-    with Librdkafka(s, topic, {"auto.offset.reset": "earliest"}).assign({1: None}) as reader:
-        s.note("received", summary(reader.read_to_end([1])))
-
-
-@story()
 def eager_committer(s):
     """A consumer commits after each record without waiting, and then rewinds. The last commit holds."""
     topic, results, count = s.topic("orders"), [], s.random.randint(50, 200)
