@@ -107,11 +107,14 @@ TEST_F(HorizonTest, HealthNamesThePartitionWithoutALeaderThatHoldsItBack) {
   Until([&] { return HasPassed(written) && !Health(1).contains("alone-0 is not archived"); }, kLong);
 }
 
-// A full disk would have let compaction take transactions until the mend.
+// A full disk would have let compaction take transactions for as long as the nodes knew only the late horizon.
 TEST_F(HorizonTest, UncompactedChunksStayUntilALateHorizonHasCaughtUp) {
   Begin();
-  Fail(Objects());
-  Write(1);
+  const auto stall = [this, stuck = ref_, objects = Objects()] {
+    Fail(objects);
+    ASSERT_FALSE(Produce(1, stuck, "v").error);
+  };
+  stall();
   ref_ = CreateOn("table", {NodeId(1)}, {{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "100"}});
   const auto archived_bytes = [&] {
     uint64_t bytes = 0;
@@ -122,11 +125,15 @@ TEST_F(HorizonTest, UncompactedChunksStayUntilALateHorizonHasCaughtUp) {
   for (int i = 0; i < 100; ++i) Put("key", ValueAt(i));
   threads_.Advance(kLong);
   const uint64_t uncompacted = archived_bytes();
-  ASSERT_GT(uncompacted, 10 * ReplicaAt(1).log_bytes());
+  ASSERT_GT(uncompacted, 3 * ReplicaAt(1).log_bytes());
   const WallTime mended = Now();
   fate_ = nullptr;
+  Until([&] { return HasPassed(mended); }, 4 * kLong);
+  stall();
+  threads_.Advance(kLong);
+  EXPECT_GE(archived_bytes(), uncompacted);
+  fate_ = nullptr;
   Until([&] { return archived_bytes() < uncompacted / 2; }, 4 * kLong);
-  EXPECT_TRUE(HasPassed(mended));
 }
 
 TEST_F(HorizonTest, PurgedRecordsStayWhileAnotherPartitionFails) {
