@@ -51,7 +51,7 @@ class Segments {
   void DropBefore(Offset offset);
 
   bool empty() const { return segments_.empty(); }
-  // Of the last segment; -1 if there is none.
+  // The newest timestamp of the last segment; -1 if there is none.
   int64_t newest_timestamp() const { return empty() ? -1 : segments_.back().max_timestamp; }
   std::optional<Segment> Holding(Offset offset) const;
   // The beginning of the segment that holds `offset`, or the end of the last one. Empty before the first segment.

@@ -182,7 +182,7 @@ std::optional<Missed> Copy::UnacceptedMissed() const {
   return missed && keep_rules_ && keep_rules_->releases <= missed->release ? missed : std::nullopt;
 }
 
-// What the source had deleted before the copy began is no loss. A gap may be planned twice, if only its state was
+// Offsets that the source deleted before the copy began are no loss. A gap may be planned twice, if only its state was
 // committed the first time.
 std::optional<Missed> Copy::MissedUpTo(Offset first) const {
   if (!log_.state) return std::nullopt;
