@@ -24,6 +24,10 @@ class TestLogStore {
 
   static const chr_log_store& table();
   void Start(const chr_log_sink* sink) { sink_ = *sink; }
+  // As the end of a process does. A node with several stores leaves their catalogs open.
+  void CloseAll() {
+    for (auto& [id, group] : groups_) group.open = false;
+  }
   // Before it is attached: larger ones are refused.
   void TakeEntriesUpTo(uint64_t bytes) { entry_bytes_max_ = bytes; }
 

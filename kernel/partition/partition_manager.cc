@@ -19,6 +19,11 @@ namespace {
 
 constexpr std::chrono::seconds kReopenInterval{10};
 
+// A replica whose writes are refused may not have stored the floor's term.
+bool NeedsFloor(const replica::Replica& replica) {
+  return replica.raft() == nullptr || replica.raft()->is_below_floor() || replica.writes_refused();
+}
+
 }  // namespace
 
 stores::Need NeedOf(const model::LocalReplica& replica) {
@@ -379,6 +384,7 @@ void PartitionManager::Close(GroupId group, Slot& slot) {
     shard_.executor.Post([this, group] {
       const log::GroupHandle handle = shard_.Find(group)->replica().handle();
       if (!with_.stores.plain()) with_.events.OnLeadershipLost(group);
+      if (!NeedsFloor(shard_.Find(group)->replica())) shard_.floors.erase(group);
       shard_.partitions.erase(group);
       --with_.metrics.held();
       --*with_.settings.groups.replicas;

@@ -45,13 +45,8 @@ struct ShardState {
   }
 
   void SetFloor(GroupId group, const raft::Floor& floor) {
-    Partition* const partition = Find(group);
-    if (partition == nullptr) {
-      floors[group] = floor;
-      return;
-    }
-    floors.erase(group);
-    partition->replica().SetFloor(floor);
+    floors[group] = floor;
+    if (Partition* const partition = Find(group)) partition->replica().SetFloor(floor);
   }
 
   // The timer rests while no replica needs ticks.
@@ -83,7 +78,8 @@ struct ShardState {
   uint64_t fetches_begun = 0;
   records::ProducerPool& producers;
   std::unordered_map<GroupId, std::unique_ptr<Partition>> partitions;
-  // Replicas that start with raft::Options::awaits_floor, and the floors that came before they were open.
+  // The replicas that start with raft::Options::awaits_floor, and their floors once those are known. A floor outlasts a
+  // replica that closes below it, such as for a move to another store.
   std::map<GroupId, std::optional<raft::Floor>> floors;
   std::list<std::shared_ptr<ProduceOperation>> produces;  // begun on this shard and not answered yet
   Timer produce_timer{executor};

@@ -19,8 +19,9 @@ bool HasReachedFloor(const raft::RaftGroup* raft) { return raft != nullptr && !r
 // The replicas that are below their floors, or not open yet.
 std::vector<GroupId> GroupsBelowFloor(const partition::ShardState& shard) {
   std::vector<GroupId> groups;
-  groups.reserve(shard.floors.size());
-  for (const auto& [group, floor] : shard.floors) groups.push_back(group);
+  for (const auto& [group, floor] : shard.floors) {
+    if (shard.Find(group) == nullptr) groups.push_back(group);
+  }
   for (const auto& [group, partition] : shard.partitions) {
     if (!HasReachedFloor(partition->replica().raft())) groups.push_back(group);
   }
