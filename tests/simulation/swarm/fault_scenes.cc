@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Scenes with a fault that lasts.
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -24,6 +25,12 @@ bool FlipBitInSegment(World& world, size_t slot, const std::string& directory) {
   const std::string& path = files[world.random().Below(files.size())];
   disk.FlipBit(path, world.random().Below(disk.Content(path).size()));
   return true;
+}
+
+uint64_t BytesInJournals(chronik_log_wal::FaultyDisk& disk) {
+  uint64_t bytes = 0;
+  for (const std::string& path : disk.Files("/data")) bytes += path.contains("/journal/") ? disk.BytesUsed(path) : 0;
+  return bytes;
 }
 
 // No other replica has the records, so the topic is deleted. All other topics must not notice.
@@ -120,14 +127,22 @@ void SinkOutage(World& world, Traffic& traffic) {
   AwaitArchived(world);
   world.weather = brokers::Weather::kDown;
   CheckFetchBesideOutage(world);
-  for (size_t slot = 0; slot < cluster.size(); ++slot)
-    cluster.disk(slot).settings().limit_bytes =
-        cluster.disk(slot).BytesUsed() + world.random().Between(600'000, 1'200'000);
+  std::vector<uint64_t> journal_bytes;
+  for (size_t slot = 0; slot < cluster.size(); ++slot) {
+    SimDisk& disk = cluster.disk(slot);
+    disk.settings().limit_bytes = disk.BytesUsed() + world.random().Between(600'000, 1'200'000);
+    journal_bytes.push_back(BytesInJournals(disk.inner()));
+  }
   traffic.Start(kTieredTopic);
   const Instant end = world.client.Now() + 30s;  // retention may keep the disks from filling
   for (uint64_t acked = 0; std::exchange(acked, world.acked) < world.acked && world.client.Now() < end;)
     world.client.Sleep(3s);
   world.weather = brokers::Weather::kFine;
+  // A store gives up its journal only when it lacks room itself, and one journal can outgrow all of this disk's room.
+  for (size_t slot = 0; slot < cluster.size() && world.Has(Feature::kStores); ++slot) {
+    SimDisk& disk = cluster.disk(slot);
+    disk.settings().limit_bytes += std::max(BytesInJournals(disk.inner()), journal_bytes[slot]) - journal_bytes[slot];
+  }
   traffic.Finish();
   for (size_t slot = 0; slot < cluster.size(); ++slot) cluster.disk(slot).settings().limit_bytes = 0;
   // Later scenes would spend their time on reading all this again.
