@@ -14,6 +14,7 @@ class SharedBudget {
  public:
   explicit SharedBudget(uint64_t limit) : limit_(limit) {}
 
+  uint64_t limit() const { return limit_; }
   uint64_t used() const { return used_; }
   uint64_t available() const { return limit_ - std::min(limit_, used()); }
   bool exceeded() const { return used() > limit_; }

@@ -178,6 +178,11 @@ void Retention::SetStorePolicy() {
                                                  .erase_ms = kEraseMs});
 }
 
+void Retention::LimitProducers() {
+  const size_t forgotten = producer_share_.Enforce(context_.state.mutable_producers(), context_.AgreedNow());
+  context_.metrics.OnProducersForgotten(forgotten);
+}
+
 void Retention::FreeDeleted() {
   LimitProducers();
   CutOff();

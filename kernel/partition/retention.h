@@ -48,9 +48,7 @@ class Retention {
     return cut_off_ < context_.state.log_start() && context_.state.log_start() >= replica_.first_offset();
   }
   // Call it when producers may have been added.
-  void LimitProducers() {
-    context_.metrics.OnProducersForgotten(producer_share_.Enforce(context_.state.mutable_producers()));
-  }
+  void LimitProducers();
   void OnApplied(const log::Entry& entry);
   void OnLogStart();
   void OnSettings();

@@ -256,10 +256,10 @@ bool ProducerStateTable::Remembers(ProducerId producer_id, Offset base_offset) c
          std::ranges::count(std::span(entry.batches).first(entry.size), base_offset, &Remembered::base_offset) > 0;
 }
 
-bool ProducerStateTable::ForgetOldest() {
+bool ProducerStateTable::ForgetOldest(WallTime idle_since) {
   const auto idle =
       std::ranges::find_if(by_last_batch_, [this](const auto& one) { return !overlay_.contains(one.second); });
-  if (idle == by_last_batch_.end()) return false;
+  if (idle == by_last_batch_.end() || committed_.at(idle->second).last_timestamp > idle_since) return false;
   Forget(idle->second);
   return true;
 }

@@ -105,8 +105,9 @@ class ProducerStateTable {
   // Forgets committed producers without pending batches whose last batch is older than `max_age` (Kafka's
   // producer.id.expiration.ms). Returns how many.
   size_t Expire(WallTime now, std::chrono::milliseconds max_age);
-  // Forgets the committed producer that has been idle longest. False if all are in use.
-  bool ForgetOldest();
+  // Forgets the committed producer that has been idle longest. False if all are in use, or it has written after that
+  // time.
+  bool ForgetOldest(WallTime idle_since = WallTime::max());
 
   // Whether a replica that applies the log anew needs this committed batch or marker to know its producer.
   bool Remembers(ProducerId producer_id, Offset base_offset) const;

@@ -3,6 +3,9 @@
 // snapshots. Method: cases of each rule; a random history compared with a plain model that keeps the whole log.
 #include <gtest/gtest.h>
 
+#include <deque>
+#include <vector>
+
 #include "kernel/records/producer_share.h"
 #include "kernel/records/producer_state.h"
 
@@ -269,7 +272,7 @@ TEST(ProducerShare, AFloodCostsOnlyItsOwnPartitionItsIdlestProducers) {
     for (int id = from; id < to; ++id) {
       table.AppendPending(Batch(ProducerId(id), 0, 0, 0, id));
       table.Commit(Offset(id + 1));
-      forgotten += share.Enforce(table);
+      forgotten += share.Enforce(table, WallTime());
     }
     return forgotten;
   };
@@ -283,9 +286,33 @@ TEST(ProducerShare, AFloodCostsOnlyItsOwnPartitionItsIdlestProducers) {
     EXPECT_EQ(VerdictOf(flooded.Check(ProducerId(430), 0, 0, 0)), SequenceVerdict::kDuplicateCommitted);
     EXPECT_EQ(VerdictOf(flooded.Check(ProducerId(429), 0, 1, 1)), SequenceVerdict::kAccept);
     EXPECT_EQ(fill(quiet, quiet_share, 30, 50), 0U);
-    EXPECT_EQ(share.Enforce(flooded), 20U);
+    EXPECT_EQ(share.Enforce(flooded, WallTime()), 20U);
   }
   EXPECT_EQ(pool.producers.used(), 50U);
+}
+
+TEST(ProducerShare, IdleProducersOfOtherPartitionsLeaveRoomForThoseThatMayRetry) {
+  constexpr int kPartitions = 50;
+  constexpr int kEqualShare = 40;
+  ProducerPool pool{.producers = SharedBudget(uint64_t{kPartitions} * kEqualShare)};
+  std::deque<ProducerShare> shares;
+  std::vector<ProducerStateTable> tables(kPartitions);
+  for (int i = 0; i < kPartitions; ++i) shares.emplace_back(pool);
+  const auto fill = [&](size_t partition, int from, int to, WallTime now) {
+    for (int id = from; id < to; ++id) {
+      ProducerBatch batch = Batch(ProducerId(id), 0, 0, 0, id);
+      batch.timestamp = now;
+      tables[partition].AppendPending(batch);
+      tables[partition].Commit(Offset(id + 1));
+      shares[partition].Enforce(tables[partition], now);
+    }
+  };
+  const WallTime later = WallTime() + std::chrono::hours(1);
+  for (size_t i = 0; i < kPartitions; ++i) fill(i, 0, kEqualShare, WallTime());
+  for (size_t i = 0; i < kPartitions; ++i) shares[i].Enforce(tables[i], later);
+  fill(0, kEqualShare, 11 * kEqualShare, later);
+  EXPECT_EQ(VerdictOf(tables[0].Check(ProducerId(kEqualShare), 0, 0, 0)), SequenceVerdict::kDuplicateCommitted);
+  EXPECT_FALSE(pool.producers.exceeded());
 }
 
 }  // namespace
