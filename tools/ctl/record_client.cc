@@ -2,6 +2,7 @@
 #include "tools/ctl/record_client.h"
 
 #include <chrono>
+#include <thread>
 
 #include "kernel/protocol/errors.h"
 #include "kernel/protocol/generated/fetch.h"
@@ -89,6 +90,21 @@ RecordsRefused RefusalIn(const protocol::ProduceResponse::PartitionProduceRespon
   return {reason + " (" + name + ")", index};
 }
 
+bool HasRecordsOrError(const protocol::FetchResponse& response) {
+  if (response.responses.empty()) return response.error_code != 0;
+  const auto& result = response.responses.front().partitions.at(0);
+  return result.error_code != 0 || (result.records && !result.records->empty());
+}
+
+// A broker answers a client that is above its quota with no records, and with the time to wait.
+protocol::FetchResponse FetchWithinQuota(const Globals& leader, const protocol::FetchRequest& request) {
+  while (true) {
+    auto response = Ask<protocol::FetchResponse>(leader, request, kLastVersionWithNames);
+    if (response.throttle_time_ms <= 0 || HasRecordsOrError(response)) return response;
+    std::this_thread::sleep_for(std::chrono::milliseconds(response.throttle_time_ms));
+  }
+}
+
 }  // namespace
 
 RecordPage FetchRecords(const Globals& globals, const KafkaCluster& cluster, const TopicPartition& partition,
@@ -103,11 +119,9 @@ RecordPage FetchRecords(const Globals& globals, const KafkaCluster& cluster, con
   wanted.partition_max_bytes = max_bytes;
   RecordPage page{{}, offset};
   WithCurrentLeaders(globals, cluster, [&](const KafkaCluster& current) {
-    const auto response = Ask<protocol::FetchResponse>(current.AtLeader(partition), request, kLastVersionWithNames);
+    const auto response = FetchWithinQuota(current.AtLeader(partition), request);
     CheckKafka(response.error_code, PartitionText(partition));
-    if (response.responses.empty())
-      throw StaleMetadata(kFailed, PartitionText(partition) + ": the client is throttled");
-    const auto& result = response.responses.front().partitions.at(0);
+    const auto& result = response.responses.at(0).partitions.at(0);
     if (result.error_code == protocol::ToInt16(protocol::KafkaError::kOffsetOutOfRange)) return kOk;
     CheckKafka(result.error_code, PartitionText(partition));
     if (result.records) page = DecodePage(result.records->Flatten(), offset);
