@@ -4,6 +4,7 @@
 import struct
 
 from catalog import story
+from control import GROUP
 from members import CLASSIC, KIP_848, Group
 from request_stories import ask_coordinator
 from waiting import FULL_WAIT_MS, until
@@ -78,3 +79,40 @@ def reordered_join(s):
                                standby_tasks=[], warmup_tasks=[])["error_code"]
     s.note("error of the first instance", join("first", [0, 1]))
     s.differs("error of the second instance", join("second", [1, 0]), kafka=INVALID_REQUEST, chronik=0)
+
+
+class StreamsInstance:
+    """The heartbeats of an application whose subtopology 0 has no state, and whose subtopology 1 has a store."""
+
+    def __init__(self, s, topics, name):
+        self.s, self.name, self.epoch, self.tasks = s, name, 0, []
+        self.parts = [{"subtopology_id": "0", "source_topics": topics[:1]},
+                      {"subtopology_id": "1", "source_topics": topics[1:],
+                       "state_changelog_topics": [{"name": s.name("store-changelog"), "replication_factor": 1}]}]
+
+    def beat(self):
+        """Returns the number of its tasks."""
+        group = self.s.name("group")
+        joining = {"topology": {"subtopologies": self.parts}, "rebalance_timeout_ms": FULL_WAIT_MS}
+        response = ask_coordinator(self.s, group, 0, "StreamsGroupHeartbeat", 0, group_id=group, member_id=self.name,
+                                   member_epoch=self.epoch, process_id=self.name, active_tasks=self.tasks,
+                                   standby_tasks=[], warmup_tasks=[], **({} if self.epoch else joining))
+        assert response["error_code"] == 0, response
+        self.epoch = response["member_epoch"]
+        if response["active_tasks"] is not None:
+            self.tasks = response["active_tasks"]
+        return sum(len(each["partitions"]) for each in self.tasks)
+
+    def stateful_tasks(self):
+        return sum(len(each["partitions"]) for each in self.tasks if each["subtopology_id"] == "1")
+
+
+@story()
+def stateful_tasks(s):
+    """A Streams application with six stateless and six stateful tasks grows from one instance to four."""
+    topics, instances = [s.topic("clicks", 6), s.topic("orders", 6)], []
+    s.control.configure(s.name("group"), {"streams.initial.rebalance.delay.ms": 0}, GROUP)
+    for size in (1, 2, 3, 4):
+        instances.append(StreamsInstance(s, topics, f"instance{size}"))
+        until(lambda size=size: [each.beat() for each in instances] == [12 // size] * size, "an even assignment", 0.3)
+    s.differs("most stateful tasks of an instance", max(each.stateful_tasks() for each in instances), kafka=3, chronik=2)

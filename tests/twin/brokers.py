@@ -55,6 +55,7 @@ KAFKA = (
     "leader.imbalance.check.interval.seconds=2",
     "group.initial.rebalance.delay.ms=0",
     "group.consumer.min.heartbeat.interval.ms=500",
+    "group.consumer.min.session.timeout.ms=10000",
     "group.share.min.heartbeat.interval.ms=500",
     "group.streams.min.heartbeat.interval.ms=500",
     "group.streams.min.session.timeout.ms=10000",

@@ -3,7 +3,7 @@
 library does. A real consumer then reads the result."""
 
 from catalog import story
-from control import BROKER, COORDINATOR_NOT_READY, TOPIC
+from control import BROKER, COORDINATOR_NOT_READY, GROUP, TOPIC
 from members import CLASSIC, Group
 from readers import Librdkafka, read_all, summary
 from transaction_stories import values
@@ -149,3 +149,23 @@ def sloppy_library(s):
         resource = {"resource_type": BROKER, "resource_name": str(s.nodes[-1]), "configs": [change]}
         return s.control.ask(node, "IncrementalAlterConfigs", 1, resources=[resource])["responses"][0]
     s.note("reset of a config", corrected(reset, {"node": 1}, {"node": s.nodes[-1]})["error_code"])
+
+
+@story(nodes=(1,), outages=True)
+def dead_members(s):
+    """The members of two groups die, and the coordinator restarts. The group with the shorter session is free first."""
+    topic, names = s.topic("orders"), [s.name("default"), s.name("short")]
+    s.control.configure(names[1], {"consumer.session.timeout.ms": 10000}, GROUP)
+
+    def members(name):
+        response = ask_coordinator(s, name, 0, "ConsumerGroupDescribe", 0, lambda each: each["groups"][0]["error_code"],
+                                   group_ids=[name])
+        return len(response["groups"][0]["members"])
+    for name in names:
+        ask_coordinator(s, name, 0, "ConsumerGroupHeartbeat", 1, group_id=name, member_id="dead", topic_partitions=[],
+                        rebalance_timeout_ms=FULL_WAIT_MS, subscribed_topic_names=[topic])
+    with s.outage("kill", 1):
+        pass
+    s.note("members after the restart", [members(name) for name in names])
+    until(lambda: members(names[1]) == 0, "the end of the short session", 0.5)
+    s.note("members with the default session", members(names[0]))
