@@ -23,7 +23,7 @@ import unlinted
 from clang_tidy import PROGRAM, ClangTidy, is_test
 
 RELEASE = "e8fb092"
-BASELINE = "61743096"
+BASELINE = "ccdf02b4"
 SHELL_SHEBANG = re.compile(rb"#!.*\b(ba)?sh\b")
 
 Command = list[str]
