@@ -85,7 +85,7 @@ class OneNode(OwnersTest):
         self.assertEqual(sum("spared, because its owner is a.toml" in note for note in other["notes"]), len(KINDS))
         for dropped in (NOTHING, ""):
             self.assertIn(f"{len(KINDS) - 2} remaining differences", self.run_file("a.toml", ALL_NAMES + dropped, "--check").out)
-        self.assertEqual(len(self.deleted("a.toml", ALL_NAMES + NOTHING)), len(KINDS))
+        self.assertEqual(len(self.deleted("a.toml", ALL_NAMES + NOTHING)), len(KINDS) + 1)  # and the dead letters
         self.assertEqual(tomllib.loads(self.command("export")), {})
 
     def test_an_owner_goes_with_its_object(self):
@@ -135,9 +135,7 @@ class OneNode(OwnersTest):
         plan = self.apply("b.toml", text + '[[quotas]]\nuser = "crm"\nproducer_byte_rate = 1', "--prune")
         self.assertEqual(plan["steps"], [])
         self.assertEqual([note.split(" keeps ")[1].split(",")[0] for note in plan["notes"] if " keeps " in note], [
-            "errors.deadletterqueue.copy.record.enable=true", "errors.deadletterqueue.topic.name=crm.t.dead",
-            "errors.deadletterqueue.wait=true", "its progress in topic 'crm.u'", "share.auto.offset.reset=earliest",
-            "share.delivery.count.limit=3", "share.isolation.level=read_committed", "share.retry.backoff.ms=5000",
+            "its progress in topic 'crm.u'", "share.delivery.count.limit=3",
             "consumer_byte_rate=2", "message.timestamp.type=LogAppendTime", "retention.ms=-1", "retention.ms=-1"])
 
     def test_one_file_of_a_folder_does_not_prune_the_others(self):

@@ -56,8 +56,43 @@ class OneNode(FileTest):
 
     def test_prune_spares_the_topics_of_a_queue_that_stays(self):
         self.command("queue create w --topic jobs --dead-letters jobs.dead")
-        for kept in "jobs", "jobs.dead":
-            self.refused(f'prefixes = ["jobs"]\n[[topics]]\nname = "{kept}"\n', "queue 'w' uses it", "--prune")
+        jobs, letters = (f'[[topics]]\nname = "{name}"\n' for name in ("jobs", "jobs.dead"))
+        scope = 'prefixes = ["jobs"]\n'
+        self.refused(scope + letters, "queue 'w' uses it", "--prune")
+        self.assertEqual([step for step in self.apply(scope + jobs, "--prune") if step.startswith("delete")], [])
+        self.apply(scope + jobs + letters, "--execute")
+        self.refused(scope + jobs, "queue 'w' uses it", "--prune")
+
+    def own_configs(self, queue):
+        configs = self.ok(*self.there, "--format", "json", "queue", "config", "get", queue).json["configs"]
+        return {name: config["value"] for name, config in configs.items() if config["from"] == "group"}
+
+    def test_a_queue_of_a_file_has_the_configs_of_queue_create(self):
+        self.apply(EXAMPLE, "--execute")
+        self.command("queue create other --topic shop.orders --set share.delivery.count.limit=3")
+        safe = self.own_configs("other")
+        self.assertEqual(self.own_configs("shop.packers"), safe)
+        self.command("queue delete other")
+        self.command("broker config set delete.topic.enable=false")
+        self.ok(*self.there, "apply", self.file, "--prune", "--check")
+
+        self.apply(EXAMPLE.replace('"share.delivery.count.limit" = 3', '"share.retry.backoff.ms" = 7'), "--execute")
+        self.assertEqual(self.apply(EXAMPLE), [])
+        self.apply(EXAMPLE, "--prune", "--execute")
+        self.assertEqual(self.own_configs("shop.packers"), safe)
+
+    def test_a_bare_share_group_is_exported_as_it_is_and_made_safe_by_an_entry(self):
+        self.apply(EXAMPLE, "--execute")
+        safe = self.own_configs("shop.packers")
+        self.command("queue config delete shop.packers " + " ".join(safe))
+        self.command("topic delete shop.orders.dead")
+        self.assertEqual(self.apply(self.command("export --only topics,queues")), [])
+        self.assertEqual(self.apply(EXAMPLE, "--execute"), ["create topic 'shop.orders.dead'", "change queue 'shop.packers'"])
+        self.assertEqual(self.own_configs("shop.packers"), safe)
+
+    def test_a_topic_with_another_purpose_gets_no_dead_letters(self):
+        self.command("topic create shop.orders.dead")
+        self.refused(EXAMPLE, "'shop.orders.dead' exists, and takes no dead letters")
 
     def test_an_export_makes_an_equal_cluster(self):
         for line in ("topic create t --partitions 2 --config cleanup.policy=compact,delete", "user create shop --password-stdin",
@@ -166,7 +201,8 @@ class Remote(FileTest):
         self.assertEqual(self.apply('owner = "shop"\n' + EXAMPLE, "--execute")[-1], "change user 'shop'")
         login.write_text(login.read_text().replace("s3cret", "n3w"))
         self.assertEqual(self.apply('owner = "shop"\nprefixes = [""]\n' + NOTHING, "--prune"),
-                         ["delete quota of user 'shop'", "delete queue 'shop.packers'", "delete topic 'shop.orders'"])
+                         ["delete quota of user 'shop'", "delete queue 'shop.packers'", "delete topic 'shop.orders.dead'",
+                          "delete topic 'shop.orders'"])
         answer = ctl(*self.there, "apply", self.file, "--prune", "--execute")
         self.assertEqual(answer.code, 1)
         self.assertIn("has dropped 3 rights that did not end", answer.err)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The configs that `queue create` gives a new queue. Those of a bare share group are Kafka's, which can lose jobs.
+// The configs that `queue create` and a cluster file give a queue. Those of a bare share group are Kafka's, which can
+// lose jobs.
 #pragma once
 
 #include <string>
@@ -8,10 +9,11 @@
 
 namespace chronik::ctl {
 
-// Adds the defaults that `changes` and the configs from `before` leave open, except the dead-letter topic.
-void AddQueueDefaults(const Globals& globals, const std::string& group, const ConfigValues& before,
-                      QueueConfigChanges& changes);
-// Fails if a topic of that name exists and has another purpose.
-std::string DefaultLetterTopic(const Globals& globals, const std::string& topic);
+std::string DefaultLetterTopic(const std::string& topic);
+ConfigValues QueueDefaults(const std::string& letter_topic);
+// Kafka's values of the same configs.
+ConfigValues BareGroupDefaults();
+// Fails if the topic exists, and has another purpose. `remedy` says how to name another one.
+void RefuseForeignLetterTopic(const Globals& globals, const std::string& letter_topic, const std::string& remedy);
 
 }  // namespace chronik::ctl

@@ -7,6 +7,7 @@
 
 #include "features/queues/ctl/queue.h"
 #include "features/queues/ctl/queue_checks.h"
+#include "features/queues/ctl/queue_entry.h"
 #include "features/queues/ctl/queue_lifecycle.h"
 #include "features/queues/ctl/rights.h"
 #include "kernel/metadata/owners.h"
@@ -53,7 +54,7 @@ std::vector<std::string> ExportQueues(const Globals& globals, const NameScope& s
   for (const auto& [name, topics] :
        ReadQueues(globals, [&scope](const std::string& each) { return scope.Covers(each); }))
     entries.push_back(TomlLine("name", name) + TomlLine("topics", std::vector(topics.begin(), topics.end())) +
-                      ExportConfigs(AllGroupConfigs(globals, name)));
+                      ExportConfigs(ExportedQueueConfigs(AllGroupConfigs(globals, name))));
   return entries;
 }
 
@@ -62,6 +63,15 @@ void RequirePlannedTopic(const KafkaCluster& cluster, const std::string& topic, 
   if (plan.Deletes(object)) throw Failure(kUsage, "the queue needs " + object + ", which --prune would delete");
   if (!plan.Declares(object) && !TopicExists(cluster, topic))
     throw Failure(kUsage, object + " is neither in the file nor in the cluster");
+}
+
+// A dead-letter topic is idle while all goes well, and a file need not list it. Returns whether it would have been
+// pruned.
+bool SpareLetterTopic(const std::string& topic, Plan& plan) {
+  const ManagedObject letters = ManagedTopic(topic);
+  if (!plan.Deletes(letters.label) || plan.Owns(letters)) return false;
+  plan.CancelDeletion(letters.label);
+  return true;
 }
 
 // The requests that delete a group or its offsets have no validate_only.
@@ -79,13 +89,13 @@ void RequirePrunable(const Globals& globals, const std::string& name) {
   });
 }
 
-void PlanQueueTopics(const KafkaCluster& cluster, const std::string& name, const std::set<std::string>& topics,
-                     const ConfigValues& configs, Plan& plan) {
+void PlanQueueTopics(const KafkaCluster& cluster, const QueueEntry& queue, const ConfigValues& configs, Plan& plan) {
   const Globals& globals = plan.globals();
-  const std::string object = ObjectName("queue", name);
-  std::set<std::string> current = TopicsOfQueue(globals, name).value_or(std::set<std::string>());
+  const std::string& name = queue.object.name;
+  const std::string& object = queue.object.label;
+  std::set<std::string> current = queue.started;
   const Plan::Verb verb = current.empty() ? Plan::Verb::kCreate : Plan::Verb::kChange;
-  for (const std::string& topic : topics) {
+  for (const std::string& topic : std::set(queue.topics.begin(), queue.topics.end())) {
     RequirePlannedTopic(cluster, topic, plan);
     if (current.erase(topic) > 0) continue;
     NewQueueOptions options;
@@ -115,16 +125,25 @@ void PlanQueue(const KafkaCluster& cluster, const Entry& entry, Plan& plan) {
   const std::vector<std::string> listed = entry.Strings("topics");
   if (listed.empty()) entry.Refuse("topics", object + " has no topics");
   const std::set<std::string> topics(listed.begin(), listed.end());
-  const ConfigValues configs = DeclaredConfigs(entry);
+  QueueEntry queue{ManagedQueue(name), listed, DeclaredConfigs(entry)};
+  entry.Blame("name", [&] {
+    queue.current = AllGroupConfigs(plan.globals(), name);
+    queue.started = TopicsOfQueue(plan.globals(), name).value_or(std::set<std::string>());
+  });
+  const ConfigValues configs = WantedQueueConfigs(queue, plan);
   entry.FlatTable("configs").Blame(kDeadLetterTopicConfig, [&] {
     RefuseLetterLoop(configs, topics);
     const auto letters = configs.find(kDeadLetterTopicConfig);
-    if (letters != configs.end() && !letters->second.empty()) RequirePlannedTopic(cluster, letters->second, plan);
+    if (letters == configs.end() || letters->second.empty()) return;
+    SpareLetterTopic(letters->second, plan);
+    if (queue.declared.contains(kDeadLetterTopicConfig) || plan.Deletes(ObjectName("topic", letters->second))) {
+      RequirePlannedTopic(cluster, letters->second, plan);
+    } else if (ImpliesLetterTopic(queue, letters->second, plan)) {
+      PlanLetterTopic(entry, letters->second, plan);
+    }
   });
-  ConfigValues current;
-  entry.Blame("name", [&] { current = AllGroupConfigs(plan.globals(), name); });
-  plan.Attempt([&] { entry.Blame("topics", [&] { PlanQueueTopics(cluster, name, topics, configs, plan); }); });
-  PlanConfigs(entry, {ManagedQueue(name), ConfigOwner::kGroup, name}, current, configs, plan);
+  plan.Attempt([&] { entry.Blame("topics", [&] { PlanQueueTopics(cluster, queue, configs, plan); }); });
+  PlanConfigs(entry, {queue.object, ConfigOwner::kGroup, name}, queue.current, configs, plan);
 }
 
 void PlanQueueDeletion(const std::string& name, Plan& plan) {
@@ -178,7 +197,7 @@ void PlanQueues(const std::vector<Entry>& entries, Plan& plan) {
 }
 
 // PlanQueue has checked the queues of the file. Of the others, only those count that this client may describe.
-void SpareTopicsOfQueues(const Plan& plan) {
+void SpareTopicsOfQueues(Plan& plan) {
   const auto remains = [&plan](const std::string& name) {
     return !plan.Declares(ObjectName("queue", name)) && !plan.Deletes(ObjectName("queue", name));
   };
@@ -189,7 +208,10 @@ void SpareTopicsOfQueues(const Plan& plan) {
     if (group.type != "share" || !remains(group.id)) continue;
     std::set<std::string> topics = TopicsOfQueue(plan.globals(), group.id).value_or(std::set<std::string>());
     try {
-      topics.insert(AllGroupConfigs(plan.globals(), group.id)[kDeadLetterTopicConfig]);
+      const std::string letters = AllGroupConfigs(plan.globals(), group.id)[kDeadLetterTopicConfig];
+      if (SpareLetterTopic(letters, plan))
+        plan.NoteSpared(ManagedTopic(letters), "it has the dead letters of " + ObjectName("queue", group.id));
+      topics.insert(letters);
     } catch (const AccessDenied&) {
       WarnOperator("the dead-letter topic of " + ObjectName("queue", group.id) +
                    " is not checked: this needs describe_configs");

@@ -56,7 +56,7 @@ void PrepareTopics(const Globals& globals, const NewQueueOptions& options, bool 
   const std::string& letters = options.dead_letter_topic;
   if (letters.empty()) return;
   if (!Needing("describe", [&] { return TopicExists(cluster, letters); }))
-    return CreateQueueTopic(globals, {letters, 1, -1, {}, {{metadata::kDeadLetterOptIn, "true"}}}, validate_only);
+    return CreateLetterTopic(globals, letters, validate_only);
   if (AcceptsLetters(ReadTopicConfigs(globals, letters))) return;
   protocol::IncrementalAlterConfigsRequest request;
   request.validate_only = validate_only;
@@ -77,6 +77,10 @@ void WarnOfInherited(const ConfigValues& before, const QueueConfigChanges& chang
 }
 
 }  // namespace
+
+void CreateLetterTopic(const Globals& globals, const std::string& topic, bool validate_only) {
+  CreateQueueTopic(globals, {topic, 1, -1, {}, {{metadata::kDeadLetterOptIn, "true"}}}, validate_only);
+}
 
 void CheckStart(const Globals& globals, const std::string& group, const NewQueueOptions& options) {
   WithCurrentLeaders(globals, [&](const KafkaCluster& cluster) {
@@ -114,9 +118,14 @@ int QueueCreate(const Globals& globals, const std::string& group, NewQueueOption
   std::set<std::string> topics = known.value_or(std::set<std::string>());
   const bool exists = !topics.insert(options.topic).second;
   const ConfigValues before = ReadQueueConfigs(globals, group);
-  if (!known) AddQueueDefaults(globals, group, before, changes);
-  if (!known && !before.contains(kDeadLetterTopicConfig) && !changes.contains(kDeadLetterTopicConfig))
-    changes[kDeadLetterTopicConfig] = options.dead_letter_topic = DefaultLetterTopic(globals, options.topic);
+  if (!before.contains(kDeadLetterTopicConfig) && !changes.contains(kDeadLetterTopicConfig)) {
+    options.dead_letter_topic = DefaultLetterTopic(options.topic);
+    RefuseForeignLetterTopic(globals, options.dead_letter_topic, "name a topic with --dead-letters");
+  }
+  // A group that exists gets the defaults too, because a worker that came first has made it a bare one.
+  for (const auto& [name, value] : QueueDefaults(options.dead_letter_topic)) {
+    if (!before.contains(name)) changes.try_emplace(name, value);
+  }
   const ConfigValues configs = WithChanges(before, changes);
   RefuseLetterLoop(configs, topics);
   if (!exists) CheckStart(globals, group, options);

@@ -12,12 +12,13 @@ namespace chronik::ctl {
 
 struct NewQueueOptions {
   std::string topic;
-  std::string dead_letter_topic;     // empty: the one in the configs, or for a new queue TOPIC.dead
+  std::string dead_letter_topic;     // empty: the one in the configs, or else TOPIC.dead
   int32_t partitions = -1;           // of a new topic; -1: the broker's default
   std::string from = "beginning";    // see ResolvePosition
   std::vector<std::string> configs;  // key=value
 };
 
+void CreateLetterTopic(const Globals& globals, const std::string& topic, bool validate_only);
 // StartQueue gives the group its start offsets in `options.topic`. CheckStart fails if that would not work.
 void CheckStart(const Globals& globals, const std::string& group, const NewQueueOptions& options);
 void StartQueue(const Globals& globals, const std::string& group, const NewQueueOptions& options);

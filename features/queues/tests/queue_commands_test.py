@@ -24,9 +24,10 @@ NO_COPIES = "--set errors.deadletterqueue.copy.record.enable=false"
 
 class QueueTest(unittest.TestCase):
     node: Chronikd
+    timeout = "--timeout=60"
 
     def attempt(self, command, via=()):
-        words = [BUILD / "bin/chronikctl", "--timeout=60", *(via or ("--data-dir", self.node.data_dir)), *command.split(" ")]
+        words = [BUILD / "bin/chronikctl", self.timeout, *(via or ("--data-dir", self.node.data_dir)), *command.split(" ")]
         return subprocess.run(words, env=self.node.env, input="secret", capture_output=True, text=True, errors="replace",
                               timeout=deadline_for(120), check=False)
 
@@ -153,6 +154,13 @@ class Commands(QueueTest):
         self.assertNotIn("own.dead", self.ctl("topic list"))
         self.assertRegex(self.ctl("queue config get own"), "backoff.ms +0 +group")
 
+    def test_a_group_that_a_worker_has_made_becomes_a_safe_queue(self):
+        self.ctl("topic create early")
+        self.worker("early")
+        wait_until(lambda: "early" in self.ctl("queue list"), 30, "the group")
+        self.ctl("queue create early --topic early")
+        self.assertRegex(self.ctl("queue config get early"), r"topic.name +early.dead +group(?s:.*)backoff.ms +5000 +group")
+
     def test_a_refused_creation_leaves_nothing(self):
         self.ctl("topic create there")
         self.ctl("topic create there.dead")
@@ -204,6 +212,15 @@ class Commands(QueueTest):
         via = ("--bootstrap", self.node.address)
         self.assertRegex(self.ctl("queue list", says="only the lag", via=via), r"\nfar +far +2\n")
         self.assertIsNone(json.loads(self.ctl("queue describe far --format json", says="not shown", via=via))["held"])
+
+
+class Quota(QueueTest):
+    def test_a_quota_slows_a_redrive_down(self):
+        self.node = self.enterContext(Chronikd(config=GROUPS))
+        self.give_up("slow", *[b"x" * 20_000] * 20)
+        self.ctl("quota set --default-client-id consumer_byte_rate=30000")
+        self.timeout = "--timeout=5"  # shorter than the quota's pause
+        self.assertIn("20 jobs sent back", self.ctl("queue redrive slow --execute"))
 
 
 class Rights(QueueTest):

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iostream>
 #include <memory>
+#include <ranges>
 
 #include "kernel/config/nearest.h"
 #include "kernel/metadata/owners.h"
@@ -105,7 +106,7 @@ int ApplyFile(Line& line, const FileCommand& command) {
       }
     });
   }
-  for (const ObjectKind* kind : ObjectKinds(line)) {
+  for (const ObjectKind* kind : std::views::reverse(ObjectKinds(line))) {
     if (command.options.prune && file.entries.contains(kTopicKind.section) && kind->review_deletions != nullptr)
       plan.Attempt([&] { kind->review_deletions(plan); });
   }

@@ -18,9 +18,12 @@ struct ObjectKind {
   // Adds the steps for the file's entries. Changes nothing, and reports all that a broker would refuse, through
   // Plan::ForEach or as a Failure. It offers every object that the file lacks to Plan::Prunes.
   void (*plan)(const std::vector<Entry>& entries, Plan& plan);
-  // Optional, after all steps of --prune: throws Failure if one deletes what a remaining object of this kind needs.
-  void (*review_deletions)(const Plan& plan) = nullptr;
+  // Optional, after all steps of --prune, from the last kind to the first. It cancels a deletion that cannot be, or
+  // throws Failure.
+  void (*review_deletions)(Plan& plan) = nullptr;
 };
+
+ManagedObject ManagedTopic(const std::string& name);
 
 extern const ObjectKind kBrokerKind;
 extern const ObjectKind kTopicKind;

@@ -181,6 +181,10 @@ void Plan::Add(Verb verb, const std::string& object, const std::string& detail, 
   steps_.push_back({verb, object, detail, std::move(run)});
 }
 
+void Plan::CancelDeletion(const std::string& object) {
+  std::erase_if(steps_, [&](const Step& step) { return step.verb == Verb::kDelete && step.object == object; });
+}
+
 std::string Plan::Id() const {
   std::string text;
   for (const Step& step : steps_)

@@ -77,6 +77,7 @@ class Plan {
   void RequireAlterCluster(const std::string& object);
 
   void Add(Verb verb, const std::string& object, const std::string& detail, std::function<void()> run);
+  void CancelDeletion(const std::string& object);
   void Note(const std::string& text) { notes_.insert(text); }
   // Reports a difference from the file that stays, and that --check counts.
   void NoteDrift(const std::string& text);

@@ -27,10 +27,6 @@ struct LiveTopic {
   ConfigValues configs;
 };
 
-ManagedObject ManagedTopic(const std::string& name) {
-  return {ObjectName("topic", name), metadata::OwnerKey(metadata::kOwnedTopic, name), name};
-}
-
 // Throttles belong to a reassignment, not to the topic.
 bool IsThrottle(const std::string& config) { return config.ends_with(".throttled.replicas"); }
 
@@ -185,12 +181,20 @@ bool DeletionIsDisabled(const Globals& globals) {
 }
 
 // DeleteTopics has no validate_only.
+void CheckTopicDeletions(Plan& plan) {
+  const auto is_deleted = [&plan](const std::string& name) { return plan.Deletes(ObjectName("topic", name)); };
+  for (const auto& [name, live] : ReadTopics(plan.globals(), is_deleted)) {
+    const std::string refusal = "--prune cannot delete " + ObjectName("topic", name);
+    plan.Attempt([&] {
+      if (live.is_protected) throw Failure(kFailed, refusal + ": it has deletion.protection=true");
+      if (!live.may_delete) throw Failure(kFailed, refusal + ": authorization failed: this needs delete on the topic");
+      if (DeletionIsDisabled(plan.globals()))
+        throw Failure(kFailed, refusal + ": the brokers have delete.topic.enable=false");
+    });
+  }
+}
+
 void PlanTopicDeletion(const std::string& object, const LiveTopic& live, Plan& plan) {
-  const std::string refusal = "--prune cannot delete " + object;
-  if (live.is_protected) throw Failure(kFailed, refusal + ": it has deletion.protection=true");
-  if (!live.may_delete) throw Failure(kFailed, refusal + ": authorization failed: this needs delete on the topic");
-  if (DeletionIsDisabled(plan.globals()))
-    throw Failure(kFailed, refusal + ": the brokers have delete.topic.enable=false");
   plan.Add(Plan::Verb::kDelete, object, "with all its records", [&plan, id = live.id] {
     protocol::DeleteTopicsRequest request;
     request.topics.push_back({std::nullopt, id});
@@ -213,7 +217,7 @@ void PruneTopics(const std::map<std::string, LiveTopic>& live, Plan& plan) {
     if (uses.contains(name)) {
       plan.NoteSpared(ManagedTopic(name), plan.DoubtAbout(ManagedTopic(name)) + " and " + uses.at(name));
     } else {
-      plan.Attempt([&] { PlanTopicDeletion(ObjectName("topic", name), live.at(name), plan); });
+      PlanTopicDeletion(ObjectName("topic", name), live.at(name), plan);
     }
   }
 }
@@ -245,6 +249,10 @@ void PlanTopics(const std::vector<Entry>& entries, Plan& plan) {
 
 }  // namespace
 
-const ObjectKind kTopicKind{"topics", metadata::kOwnedTopic, &ExportTopics, &PlanTopics};
+ManagedObject ManagedTopic(const std::string& name) {
+  return {ObjectName("topic", name), metadata::OwnerKey(metadata::kOwnedTopic, name), name};
+}
+
+const ObjectKind kTopicKind{"topics", metadata::kOwnedTopic, &ExportTopics, &PlanTopics, &CheckTopicDeletions};
 
 }  // namespace chronik::ctl
