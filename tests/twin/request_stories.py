@@ -164,8 +164,7 @@ def dead_members(s):
     for name in names:
         ask_coordinator(s, name, 0, "ConsumerGroupHeartbeat", 1, group_id=name, member_id="dead", topic_partitions=[],
                         rebalance_timeout_ms=FULL_WAIT_MS, subscribed_topic_names=[topic])
-    with s.outage("kill", 1):
-        pass
-    s.note("members after the restart", [members(name) for name in names])
+    s.note("members before the restart", [members(name) for name in names])
+    s.restart()
     until(lambda: members(names[1]) == 0, "the end of the short session", 0.5)
     s.note("members with the default session", members(names[0]))
