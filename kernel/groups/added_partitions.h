@@ -4,7 +4,7 @@
 //
 // A group remembers how many partitions the topic had when it began to read, and stores that with each offset. So the
 // growth needs no write, and it does not matter who adds the partitions, or whether the coordinator runs at that time.
-// Until the first commit, only the coordinator's memory has the number.
+// Until the first commit, the group's PartitionMetadataRecord has the number. Kafka no longer writes that record.
 #pragma once
 
 #include <cstdint>
@@ -23,8 +23,10 @@ struct PartitionRange {
 
 // The group reads the topic from now on, if it did not before.
 void NoteReading(Group& group, const Topics& topics, const std::string& name);
-// The same for all topics that a replayed group subscribes to or has offsets in.
+// The same for all topics that the group subscribes to or has offsets in.
 void NoteAllReading(Group& group, const Topics& topics);
+// Writes the numbers that no offset has, unless the group's record has just these.
+void StoreSights(Core& core, Group& group, const Topics& topics);
 
 PartitionRange AddedPartitions(const GroupOffsets& offsets, const Topics& topics, const std::string& name);
 

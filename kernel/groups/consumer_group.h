@@ -76,7 +76,6 @@ struct ConsumerGroup {
   void Apply(const TargetMemberRecord& record);
   void Apply(const CurrentAssignmentRecord& record);
   void Apply(const PatternRecord& record);
-  void Apply(const PartitionMetadataRecord& /*of Kafka before 4.1; nothing in it is needed*/) {}
   void ApplyAll(const std::vector<Record>& records);  // of consumer groups
 
   CurrentAssignmentValue Current(const std::string& member) const;

@@ -328,6 +328,8 @@ std::map<std::string, std::string> Coordinator::DurableState() const {
   State state;
   for (const auto& [name, group] : core_->groups()) {
     Put(&state, name, group->offsets.committed(), -1);
+    for (const TopicMetadataValue& sight : group->stored_sights)
+      state["sight " + name + ' ' + sight.name] = std::to_string(sight.partitions);
     for (const auto& [producer, entries] : group->offsets.pending()) Put(&state, name, entries, producer.value);
     std::visit([&, &group_name = name](const auto& membership) { Put(&state, group_name, membership); }, group->state);
   }

@@ -50,12 +50,13 @@ std::set<std::string> Group::SubscribedTopics() const {
 bool Group::IsNothing() const {
   const auto* classic = std::get_if<ClassicGroup>(&state);
   return classic != nullptr && classic->state == ClassicState::kEmpty && classic->generation == 0 &&
-         classic->pending_members.empty() && offsets.empty();
+         classic->pending_members.empty() && offsets.empty() && stored_sights.empty();
 }
 
 size_t Group::bytes() const {
   constexpr size_t kMemberBytes = 300;
   size_t total = name.size() + offsets.bytes();
+  for (const TopicMetadataValue& sight : stored_sights) total += sizeof(sight) + sight.name.size();
   if (const auto* classic = std::get_if<ClassicGroup>(&state)) {
     for (const auto& [id, until] : classic->pending_members) total += id.size() + kMemberBytes;
   }
@@ -231,6 +232,15 @@ void Core::ApplyClassic(const ClassicGroupRecord& record) {
   FindOrMake(record.group).state = ClassicGroup::FromValue(*record.value);
 }
 
+void Core::ApplySights(const PartitionMetadataRecord& record) {
+  Group& group = FindOrMake(record.group);
+  group.stored_sights = record.value.value_or(std::vector<TopicMetadataValue>());
+  group.sights_renewed = order_;
+  group.offsets.DropSights([](const std::string&) { return false; });
+  for (const TopicMetadataValue& sight : group.stored_sights)
+    group.offsets.NoteSight(sight.name, {sight.id, sight.partitions});
+}
+
 void Core::ApplyConsumer(const Record& record) {
   const auto& [name, is_tombstone] = std::visit(
       [](const auto& r) -> std::pair<std::string, bool> {
@@ -282,6 +292,7 @@ void Core::Apply(const Record& record) {
     return;
   }
   if (const auto* classic = std::get_if<ClassicGroupRecord>(&record)) return ApplyClassic(*classic);
+  if (const auto* sights = std::get_if<PartitionMetadataRecord>(&record)) return ApplySights(*sights);
   if (const auto* group = std::get_if<ShareGroupRecord>(&record)) return ApplyShare(*group);
   if (const auto* member = std::get_if<ShareMemberRecord>(&record)) return ApplyShare(*member);
   ApplyConsumer(record);

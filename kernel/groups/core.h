@@ -33,8 +33,10 @@ struct Group {
   // As new: an Empty classic group without protocol type.
   std::variant<ClassicGroup, ConsumerGroup, ShareGroup, std::unique_ptr<FeatureGroup>> state;
   GroupOffsets offsets;
-  uint64_t last_append = 0;  // sequence
-  uint64_t renewed = 0;      // the order of the record that last told all of its membership
+  std::vector<TopicMetadataValue> stored_sights;  // see added_partitions.h
+  uint64_t sights_renewed = 0;                    // the order of the record that last told them
+  uint64_t last_append = 0;                       // sequence
+  uint64_t renewed = 0;                           // the order of the record that last told all of its membership
   std::optional<Instant> wake;
   WallTime last_used;        // when the expiry of offsets last found members
   size_t counted_bytes = 0;  // in Options::total_bytes
@@ -138,6 +140,7 @@ class Core {
   void Count(Group& group, size_t bytes) const;
   void FinishAppend(Group* group);
   void ApplyClassic(const ClassicGroupRecord& record);
+  void ApplySights(const PartitionMetadataRecord& record);
   void ApplyConsumer(const Record& record);
   template <class ShareRecord>
   void ApplyShare(const ShareRecord& record);

@@ -198,6 +198,17 @@ void OffsetRequests::End(uint64_t token, const EndTransaction& request) {
 
 namespace {
 
+// Every member asks for its offsets before it reads, but it may commit none for long. One record serves all members.
+void NoteFetch(Core& core, Group& group, const Topics& topics, const std::string& name) {
+  if (!group.HasMembers() || !group.IsSubscribedTo(name)) return;
+  const GroupOffsets::FirstSight* const first = group.offsets.FirstSightOf(name);
+  const std::optional<Topics::Topic> topic = topics.Find(name);
+  if (!topic || (first != nullptr && first->topic == topic->id)) return;
+  NoteReading(group, topics, name);
+  NoteAllReading(group, topics);
+  StoreSights(core, group, topics);
+}
+
 // `entry` is null if the partition has no committed offset.
 OffsetFetchReply::Partition Lookup(const Group* group, const PartitionName& partition, const std::optional<TopicId>& id,
                                    bool require_stable, const GroupOffsets::Entry* entry, PartitionRange added) {
@@ -287,9 +298,7 @@ void OffsetRequests::Fetch(uint64_t token, const OffsetFetch& request) {
     for (const OffsetFetch::Topic& topic : *request.topics) count += topic.partitions.size();
     reply.partitions.reserve(count);
     for (const OffsetFetch::Topic& topic : *request.topics) {
-      // Every member asks for its offsets before it reads, but it may commit none for long.
-      if (group != nullptr && group->HasMembers() && group->IsSubscribedTo(topic.name))
-        NoteReading(*group, topics_, topic.name);
+      if (group != nullptr) NoteFetch(core_, *group, topics_, topic.name);
       LookupTopic(group, topics_, topic, request.require_stable, reply);
     }
   }
@@ -321,6 +330,7 @@ void OffsetRequests::Delete(uint64_t token, const OffsetDelete& request) {
         core_.Split(*group);
       }
     }
+    StoreSights(core_, *group, topics_);
   }
   core_.Answer(token, std::move(reply));
   core_.End(group);
@@ -336,6 +346,7 @@ void OffsetRequests::EraseAll(Group& group) {
     core_.Emit(OffsetRecord{{group.name, name.first, name.second}, std::nullopt});
     core_.Split(group);
   }
+  if (!group.stored_sights.empty()) core_.Emit(PartitionMetadataRecord{group.name, std::nullopt});
 }
 
 // ---- topics that are no more ----
@@ -463,6 +474,7 @@ void OffsetRequests::Expire(Group& group) {
     core_.Emit(OffsetRecord{{group.name, topic, partition}, std::nullopt});
     core_.Split(group);
   }
+  StoreSights(core_, group, topics_);
   const bool idle = group.classic() == nullptr || group.classic()->pending_members.empty();
   if (group.offsets.empty() && !group.HasMembers() && idle && !group.IsNothing()) core_.EmitTombstones(group);
   core_.End(&group);

@@ -60,6 +60,10 @@ bool Coordinator::RenewOffsets(Group& group, uint64_t enough) {
 
 // True: all of the group is written that can be now.
 bool Coordinator::RenewGroup(Group& group, uint64_t enough) {
+  if (!group.stored_sights.empty() && group.sights_renewed < renewal_.begin) {
+    core_->EmitAgain(PartitionMetadataRecord{group.name, group.stored_sights});
+    group.sights_renewed = core_->order();
+  }
   const ClassicGroup* const classic = group.classic();
   if (classic != nullptr && !classic->IsSettled()) {
     renewal_.complete = false;

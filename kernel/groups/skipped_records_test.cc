@@ -52,6 +52,20 @@ TEST_F(SkippedRecordsTest, MembersThatHaveCommittedNothingGetAddedPartitionsWhol
   EXPECT_EQ(Fetch(0).offset, -1);
   c_.topics.Set("t", 3);
   EXPECT_EQ(Offsets(), (std::vector<int64_t>{-1, -1, 0, -1}));
+  c_.Fail();
+  EXPECT_EQ(Offsets(), (std::vector<int64_t>{-1, -1, 0, -1})) << "under a new coordinator";
+  ASSERT_TRUE(c_.RenewSome() || c_.RenewSome());
+  EXPECT_EQ(Offsets(), (std::vector<int64_t>{-1, -1, 0, -1})) << "after a snapshot";
+}
+
+TEST_F(SkippedRecordsTest, AGroupWithoutCommitsEndsWithItsFirstSight) {
+  MakeStable(c_, {JoinOf("")});
+  Fetch(0);
+  c_.Advance(2h);
+  c_.topics.Set("t", 3);
+  c_.Fail();
+  EXPECT_EQ(Fetch(2).offset, -1);
+  EXPECT_TRUE(c_.Ask<ListGroupsReply>(ListGroups{}).groups.empty());
 }
 
 TEST_F(SkippedRecordsTest, AGroupThatBeginsAfterTheGrowthFollowsItsOwnPolicy) {
@@ -67,7 +81,10 @@ TEST_F(SkippedRecordsTest, OffsetsOfAnEarlierReleaseCountAsReading) {
   Commit(0, 7);
   EXPECT_EQ(std::get<OffsetRecord>(c_.LastRecords().at(0)).value.value().first_partitions, 0);
   c_.Fail();
+  c_.topics.stores_missed_records = true;
+  c_.Advance(20min);
   c_.topics.Set("t", 3);
+  c_.Fail();
   EXPECT_EQ(Fetch(2).offset, 0);
 }
 
