@@ -284,7 +284,13 @@ bool Queue::Acquire(Serving& serving, const std::vector<Bytes>& read) {
     // librdkafka does not acknowledge a lock on a removed record, which would then block its key for all its
     // deliveries.
     for (size_t i = 0; i < batches.size(); ++i) {
-      if (batches[i].deliverable) delivery_.SkipGaps(keyed_batches_.FindGaps(read[i], batches[i].end));
+      const share::Batch& batch = batches[i];
+      std::vector<share::Range> gaps;
+      if (batch.deliverable) gaps = keyed_batches_.FindGaps(read[i], batch.end);
+      const share::Range before{i == 0 ? demand.offer.from : batches[i - 1].end,
+                                batch.deliverable ? batch.first : batch.end};
+      if (before.first < before.end) gaps.push_back(before);
+      delivery_.GiveUpGaps(gaps);
     }
   }
 

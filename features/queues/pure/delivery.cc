@@ -276,6 +276,14 @@ void Delivery::SkipGaps(std::span<const Range> gaps) {
   if (!gaps.empty()) Tidy();
 }
 
+void Delivery::GiveUpGaps(std::span<const Range> gaps) {
+  for (const Range& gap : gaps) {
+    for (const Span& span : Cut(gap.first, gap.end))
+      given_up_ += span.is_free() ? static_cast<uint64_t>(span.size()) : 0;
+  }
+  SkipGaps(gaps);
+}
+
 Offset Delivery::FirstUnfinished(Offset from) const {
   from = std::max({from, start_, log_start_});
   for (auto span = std::ranges::upper_bound(spans_, from, {}, &Span::end);

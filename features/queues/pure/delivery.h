@@ -82,13 +82,15 @@ class Delivery {
   void Bury(Offset first, Offset end);
   void OnLogStart(Offset log_start);
 
-  // These six serve KeyGate. A blocked record is not offered.
+  // These seven serve KeyGate. A blocked record is not offered.
   void SetBlocked(std::span<const Offset> offsets, bool blocked);
   // Records that have never been delivered count as done while a backlog has them. Neither step needs a commit.
   void SetAside(std::span<const Offset> offsets);
   void BringBack(std::span<const Offset> offsets);
   // The log has no deliverable records in these ranges.
   void SkipGaps(std::span<const Range> gaps);
+  // The same within the window, where each unfinished offset had a record until compaction took it.
+  void GiveUpGaps(std::span<const Range> gaps);
   // The first offset from `from` on that is neither done nor deleted.
   Offset FirstUnfinished(Offset from) const;
   // Whether some records rest, and none before the frontier is locked or available.

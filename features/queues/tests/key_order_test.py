@@ -145,6 +145,20 @@ class KeyOrder(ClusterTest):
         self.assertEqual(member.acknowledge((1, 3, ACCEPT)), 0)
         self.assertEqual(self.drain(member, 7), list(range(4, 11)))
 
+    def test_compacted_waiting_jobs_count_as_given_up(self):
+        member = self.start()
+        self.run_ctl(self.node, "broker", "config", "set", "log.cleaner.backoff.ms=100")
+        for _ in range(3):
+            self.produce("a" * 100)
+        self.assertEqual(offsets_of(member.fetch()), [0])
+        self.run_ctl(self.node, "topic", "config", "set", "t", "cleanup.policy=compact", "max.compaction.lag.ms=1000")
+        wait_until(lambda: self.run_ctl(self.node, "consume", "t").count("\n") == 1, 60, "the compaction")
+        self.assertEqual(member.acknowledge((0, 0, ACCEPT)), 0)
+        self.assertEqual(self.await_offsets(member), [299])
+        self.assertEqual(member.acknowledge((299, 299, ACCEPT)), 0)
+        self.assertEqual([(row["lag"], row["given_up"]) for row in admin(self.node, "GET", "/v1/queues")[1]["queues"]],
+                         [(0, 298)])
+
     def test_deleted_waiting_jobs_count_as_given_up(self):
         member = self.stick(10)
         self.run_ctl(self.node, "topic", "delete-records", "t", "--before", 9, "--execute")
