@@ -18,7 +18,9 @@ from link_pair import commit
 from secure_nodes import connect
 from single_requests import batch_of, create, new_topic, produce
 
-CONFIG = """[groups]
+CONFIG = """[broker]
+log_cleaner_backoff = "100ms"
+[groups]
 offsets_topic_partitions = 1
 initial_rebalance_delay = "0s"
 [transactions]
@@ -76,6 +78,17 @@ class GroupLag(CtlTest):
             self.assertAlmostEqual(row["lag_seconds"] / (days * DAY_S), 1, delta=0.01)
         self.commit(10)
         self.assertIsNone(self.check(0, "^$", "t 0 10 10 0", {"lag": 0})["lag_seconds"])
+
+    def test_a_record_that_compaction_has_removed_has_no_age(self):
+        self.ask(self.node, "topic", "create", "table", "--config", "cleanup.policy=compact", "--config",
+                 "max.compaction.lag.ms=1000")
+        self.ask(self.node, "group", "reset-offsets", "g", "--topic", "table", "--to", "earliest", "--execute")
+        producer = confluent_kafka.Producer({"bootstrap.servers": self.node.address})
+        for days in (20, 10):
+            producer.produce("table", b"value", b"key", timestamp=int(time.time() - days * DAY_S) * 1000)
+        self.assertEqual(producer.flush(deadline_for(30)), 0)
+        wait_until(lambda: 9.9 < self.ask(self.node, "group", "describe", "g")["partitions"][0]["lag_seconds"] / DAY_S < 10.1,
+                   60, "the age of the remaining record")
 
     def test_deleted_records_are_no_lag(self):
         self.commit(1)

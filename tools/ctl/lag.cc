@@ -74,12 +74,15 @@ std::map<TopicPartition, double> AgesAt(const KafkaCluster& cluster, const Offse
   std::map<TopicPartition, double> ages;
   for (auto& [address, ranges] : by_leader) {
     const Globals leader = cluster.AtLeader(ranges.begin()->first);
+    AgeRanges everything = ranges;
+    for (auto& [partition, range] : everything) range.younger = range.older;
+    OffsetMap firsts = OffsetsAtMiddles(leader, everything, now_ms);  // compaction may have removed all before them
     for (int i = 0; i < kBisections && !ranges.empty(); ++i) {
       const OffsetMap found = OffsetsAtMiddles(leader, ranges, now_ms);
       std::erase_if(ranges, [&found](const auto& range) { return !found.contains(range.first); });
       for (auto& [partition, range] : ranges) {
         const int64_t first = found.at(partition);
-        const bool reaches_record = first >= 0 && first <= offsets.at(partition);
+        const bool reaches_record = first >= 0 && first <= std::max(offsets.at(partition), firsts[partition]);
         (reaches_record ? range.older : range.younger) = range.middle();
       }
     }
