@@ -84,6 +84,7 @@ class OneNode(FileTest):
     def test_a_bare_share_group_is_exported_as_it_is_and_made_safe_by_an_entry(self):
         self.apply(EXAMPLE, "--execute")
         safe = self.own_configs("shop.packers")
+        self.assertIn("takes the dead letters of queue", ctl(*self.there, "topic", "delete", "shop.orders.dead").err)
         self.command("queue config delete shop.packers " + " ".join(safe))
         self.command("topic delete shop.orders.dead")
         self.assertEqual(self.apply(self.command("export --only topics,queues")), [])

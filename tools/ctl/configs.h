@@ -21,6 +21,8 @@ using ConfigValues = std::map<std::string, std::string>;
 using ConfigChanges = std::map<std::string, std::optional<std::string>>;  // no value: back to the default
 using DescribedConfigs = std::vector<protocol::DescribeConfigsResponse::DescribeConfigsResourceResult>;
 
+inline constexpr const char* kDeadLetterTopicConfig = "errors.deadletterqueue.topic.name";
+
 // Keeps a request below the broker's limit on list elements.
 inline constexpr size_t kResourcesPerRequest = 200;
 

@@ -11,8 +11,6 @@
 
 namespace chronik::ctl {
 
-inline constexpr const char* kDeadLetterTopicConfig = "errors.deadletterqueue.topic.name";
-
 using QueueConfigChanges = ConfigChanges;
 
 // Only those that are set for the group.

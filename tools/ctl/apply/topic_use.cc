@@ -5,6 +5,7 @@
 
 #include "kernel/protocol/generated/describe_cluster.h"
 #include "tools/ctl/apply/plan.h"
+#include "tools/ctl/configs.h"
 #include "tools/ctl/group_client.h"
 
 namespace chronik::ctl {
@@ -29,7 +30,12 @@ void RequireAllGroups(const Globals& globals, const KafkaCluster& cluster) {
     throw Failure(kFailed, "listing all groups needs describe on the cluster");
 }
 
-void AddUsesByGroups(const KafkaCluster& cluster, const std::set<std::string>& topics, Queues queues, TopicUses& uses) {
+std::string LetterTopicOf(const Globals& globals, const std::string& queue) {
+  return OwnConfigs(DescribeConfigs(globals, ConfigOwner::kGroup, {queue}).at(queue))[kDeadLetterTopicConfig];
+}
+
+void AddUsesByGroups(const Globals& globals, const KafkaCluster& cluster, const std::set<std::string>& topics,
+                     Queues queues, TopicUses& uses) {
   for (const ListedGroup& group : ListGroups(cluster)) {
     if (group.type == "share" && queues == Queues::kIgnored) continue;
     std::set<std::string> read;
@@ -38,7 +44,9 @@ void AddUsesByGroups(const KafkaCluster& cluster, const std::set<std::string>& t
       for (const TopicPartition& partition : member.assigned) read.insert(partition.first);
     }
     const std::string reader = ObjectName(group.type == "share" ? "queue" : "group", group.id);
+    const std::string letters = group.type == "share" ? LetterTopicOf(globals, group.id) : "";
     for (const std::string& topic : topics) {
+      if (topic == letters) uses.emplace(topic, "it takes the dead letters of " + reader);
       if (read.contains(topic)) uses.emplace(topic, reader + " reads it");
       if (IsStreamsTopicOf(group.id, topic)) uses.emplace(topic, "it is named as a Kafka Streams topic of " + reader);
     }
@@ -72,7 +80,7 @@ TopicUses FindReadTopics(const Globals& globals, const std::set<std::string>& to
   try {
     WithCurrentLeaders(globals, [&](const KafkaCluster& cluster) {
       RequireAllGroups(globals, cluster);
-      AddUsesByGroups(cluster, topics, queues, uses);
+      AddUsesByGroups(globals, cluster, topics, queues, uses);
       return kOk;
     });
   } catch (const Failure& failure) {

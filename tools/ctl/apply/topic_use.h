@@ -17,7 +17,7 @@ using TopicUses = std::map<std::string, std::string>;
 // The topic has a record with a timestamp of the last week.
 TopicUses FindWrittenTopics(const Globals& globals, const std::set<std::string>& topics);
 enum class Queues : uint8_t { kIgnored, kCounted };
-// A group has offsets or an assignment in the topic, or Kafka Streams has named it after a group.
+// A group has offsets, an assignment or its dead letters in the topic, or Kafka Streams has named it after a group.
 TopicUses FindReadTopics(const Globals& globals, const std::set<std::string>& topics, Queues queues);
 // Either of them. Queues are ignored, because they review the deletions of a plan themselves.
 TopicUses FindUsedTopics(const Globals& globals, const std::set<std::string>& topics);
