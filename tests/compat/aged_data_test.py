@@ -8,7 +8,7 @@ import shutil
 import unittest
 
 import wire_client
-from aged_nodes import AGED, AgedNodes
+from aged_nodes import AGED, SAFER_QUEUE, AgedNodes
 from chronik_process import BUILD
 from cluster_nodes import await_healthy
 from releases import LAST, build_of, releases_since
@@ -33,7 +33,8 @@ class AgedChecks(Checks):
 
     def check_files_change_nothing(self, nodes):
         for name in ("cluster.toml", "exported.toml"):
-            self.assertEqual(nodes.ctl("apply", nodes.files / name, "--prune")[0]["steps"], [], name)
+            steps = nodes.ctl("apply", nodes.files / name, "--prune")[0]["steps"]
+            self.assertEqual([step for step in steps if step != SAFER_QUEUE], [], name)
 
     def check_rules_hold(self, client):
         self.assertRaisesRegex(KafkaError, f"code {POLICY_VIOLATION}", client.create_topic, "shop.large", 5)

@@ -11,6 +11,11 @@ from stored_content import read_partition
 from stored_nodes import StoredNodes
 
 AGED = "aged_killed.tar.xz"
+# The upgrade step of 0.6.0, for the queue of operator_files/cluster.toml.
+SAFER_QUEUE = {"action": "change", "object": "queue 'shop.packers'",
+               "detail": "errors.deadletterqueue.copy.record.enable (default) -> true, "
+                         "errors.deadletterqueue.wait (default) -> true, share.auto.offset.reset (default) -> earliest, "
+                         "share.isolation.level (default) -> read_committed"}
 CONFIG = """
 [security]
 authorization = true

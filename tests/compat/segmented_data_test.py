@@ -10,6 +10,7 @@ import time
 import unittest
 
 import wire_client
+from aged_nodes import SAFER_QUEUE
 from chronik_process import BUILD, wait_until
 from cluster_nodes import await_healthy
 from record_batches import Record
@@ -52,7 +53,7 @@ class SegmentedChecks(Checks):
             (nodes.files / "pruning.toml").write_text(text)
             return nodes.ctl("apply", nodes.files / "pruning.toml", "--prune")[0]["steps"]
         for half in (0, 1):
-            self.assertEqual(steps((nodes.files / f"owned-{half}.toml").read_text()), [])
+            self.assertEqual(steps((nodes.files / f"owned-{half}.toml").read_text()), [] if half else [SAFER_QUEUE])
         other = 'prefixes = ["bank"]\n[[topics]]\nname = "bank.other"\npartitions = 1\n'
         self.assertIn("bank.loans", str(steps(f'owner = "team-1"\n{other}')))
         self.assertNotIn("bank.loans", str(steps(f'owner = "stranger"\n{other}')))
