@@ -58,7 +58,9 @@ void Replica::ReadForApply(LogIndex next) {
             [this, next](Result<std::vector<Entry>> entries) {
               reading_for_apply_ = false;
               const bool overtaken = applied_.index >= next;  // by a snapshot
-              const bool repairable = repair_.IsDamaged(next) && store_.can_rewrite() && !Alone();
+              // Repair reads a bad sector again, until it yields or counts as damage.
+              const bool unreadable = !entries.ok() && entries.error().code == ErrorCode::kStorage;
+              const bool repairable = (repair_.IsDamaged(next) || unreadable) && store_.can_rewrite() && !Alone();
               if (!overtaken && !repairable && (!entries.ok() || entries->empty())) {
                 Error why = entries.ok() ? Error{ErrorCode::kStorage, "the store returned nothing"} : entries.error();
                 why.message = "cannot read entry " + std::to_string(next.value) + " to apply it: " + why.message;
@@ -70,7 +72,7 @@ void Replica::ReadForApply(LogIndex next) {
                   if (meta.first_index() <= applied_.index + 1 && applied_.index < meta.index) ApplyOne((*entries)[i]);
                 }
                 if (high_watermark_ != before) machine_.OnHighWatermark(high_watermark_);
-                ApplyCommitted();
+                if (overtaken || !unreadable) ApplyCommitted();
                 CompleteWaiters();
                 if (refused_ && !failed_ && !reading_for_apply_ && Alone()) machine_.OnReadOnly();
               }

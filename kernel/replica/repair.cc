@@ -89,7 +89,7 @@ void Repair::TryUnreadable() {
       CHRONIK_LOG(kInfo) << "group " << options_.group << ": its log can be read again";
       unreadable_.reset();
       failed_tries_ = 0;
-      return;
+      return host_.OnRepaired();
     }
     if (code == ErrorCode::kStorage) ++failed_tries_;
     if (IsDamage(entries.error())) {  // by now it may be an entry that can be repaired

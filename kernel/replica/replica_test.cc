@@ -605,6 +605,36 @@ TEST_F(ReplicaTest, AWholeLogDoesWithoutItsCheckpoint) {
   }
 }
 
+TEST_F(ReplicaTest, AnEntryThatCannotBeReadForItsApplicationIsReadAgain) {
+  const raft::EntryId first = replica_->applied();
+  const raft::EntryId second{first.index + 1, Term(5)};
+  const auto restart_and_receive = [this](raft::EntryId previous, std::vector<log::Entry> entries, chr_status reads) {
+    Stop();
+    Start({ReplicaId(1), ReplicaId(2)});
+    disk_.FailReadsWith(reads);
+    const raft::AppendRequest request{previous, Offset(0), {}, previous.index, {}};
+    RaftMessage message{{ReplicaId(2), ReplicaId(1), Term(5), request}};
+    message.entries = std::move(entries);
+    replica_->Receive({ReplicaId(2), ReplicaId(1), std::move(message)});
+    threads_.Run();
+  };
+  disk_.FailWith(CHR_E_NO_SPACE);  // no checkpoint, which would name the only voter
+  Stop();
+  disk_.FailWith(CHR_OK);
+  Start({ReplicaId(1), ReplicaId(2)});
+  restart_and_receive(first, {{{second.index, second.term, Offset(0)}, -1, Bytes()}}, CHR_OK);
+  restart_and_receive(second, {}, CHR_E_IO);
+  ASSERT_EQ(replica_->applied(), first);
+  ASSERT_FALSE(replica_->failed());
+
+  disk_.FailReadsWith(CHR_OK);
+  for (int tick = 0; tick < 20; ++tick) {
+    replica_->Tick();
+    threads_.Run();
+  }
+  EXPECT_EQ(replica_->applied(), second);
+}
+
 TEST_F(ReplicaTest, ASearchForDamageGoesOnWhileTheGroupStartsOver) {
   raft::EntryId last = replica_->applied();
   Stop();
