@@ -11,6 +11,7 @@ turn_seconds=6
 
 # The final dot keeps the resolver from trying the search domains, one of which may answer for every name.
 resolves() { getent hosts "$1." >/dev/null; }
+addresses() { getent ahosts "$1" | cut -d ' ' -f 1; }
 
 # Takes the output of `cluster health`, and prints the ids of the nodes that it reports as down or not serving.
 missing_nodes() {
@@ -19,8 +20,9 @@ missing_nodes() {
 
 # Takes the output of `cluster health`. Fails if no pod is left but deleted ones, as after an uninstall or with 0 replicas.
 release_goes_on() {
-  # The service NAME-ready lists the pods that are ready and not deleted.
-  resolves "${POD_DOMAIN%%-nodes.*}-ready.${POD_DOMAIN#*.}" && return 0
+  # The service NAME-ready lists the pods that are ready and not deleted. A cached answer may still list this pod.
+  own=$(addresses "$POD_NAME.$POD_DOMAIN")
+  addresses "${POD_DOMAIN%%-nodes.*}-ready.${POD_DOMAIN#*.}." | grep -qvxF "$own" && return 0
   # A missing node whose pod has an address is starting. This pod's own name proves nothing, because it is in /etc/hosts.
   for node in $(missing_nodes "$1"); do
     [ "$node" != $((ordinal + 1)) ] && resolves "${POD_NAME%-*}-$((node - 1)).$POD_DOMAIN" && return 0
