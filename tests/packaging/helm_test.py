@@ -95,8 +95,9 @@ class Chart(unittest.TestCase):
 
     def test_a_copy_of_the_folder_is_complete(self):
         self.assertEqual([path for path in CHART.rglob("*") if path.is_symlink()], [])
-        self.assertEqual((CHART / "files/alerts.yml").read_text(), (SOURCE / "packaging/prometheus/alerts.yml").read_text(),
-                         "copy packaging/prometheus/alerts.yml into the chart")
+        for rules in ("alerts.yml", "recording_rules.yml"):
+            self.assertEqual((CHART / "files" / rules).read_text(), (SOURCE / "packaging/prometheus" / rules).read_text(),
+                             f"copy packaging/prometheus/{rules} into the chart")
 
     def test_a_start_does_not_visit_every_file(self):
         for values, expected in (("replicas=3", "OnRootMismatch"), ("podSecurityContext.fsGroupChangePolicy=Always", "Always"),
@@ -252,8 +253,10 @@ class Chart(unittest.TestCase):
             self.assertIn("--node-id", run(BUILD / "bin/chronikctl", "--client-config", client, "--broker", 3, "config", "show"))
             self.check_scrape(pods[1], objects["PodMonitor"][0]["spec"]["podMetricsEndpoints"][0])
         rules = self.volumes / "rules.yml"
-        rules.write_text(yaml.safe_dump(objects["PrometheusRule"][0]["spec"]))
-        self.assertRegex(run(program("promtool"), "check", "rules", rules), r"SUCCESS: \d\d+ rules")
+        for installed in objects["PrometheusRule"]:
+            rules.write_text(yaml.safe_dump(installed["spec"]))
+            self.assertRegex(run(program("promtool"), "check", "rules", rules), r"SUCCESS: \d\d+ rules")
+        self.assertIn("record: chronik_raft_commit_latency_ms", rules.read_text())
 
     def check_scrape(self, pod, endpoint):
         user, password, authority = (pod.secret(key["name"])[key["key"]].strip() for key in (

@@ -35,4 +35,13 @@ metadata:
   labels: {{- include "chronik.labels" $ | nindent 4 }}
     {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
 spec: {{- .Files.Get "files/alerts.yml" | nindent 2 }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ include "chronik.name" $ }}-recording
+  namespace: {{ $.Release.Namespace }}
+  labels: {{- include "chronik.labels" $ | nindent 4 }}
+    {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+spec: {{- .Files.Get "files/recording_rules.yml" | nindent 2 }}
 {{- end }}
