@@ -89,7 +89,7 @@ void DeadLetterWriter::Stop() {
 size_t DeadLetterWriter::BatchBytes() const { return form_.single() ? 1 : kLettersBytes; }
 
 void DeadLetterWriter::Attempt() {
-  settings_ = metadata::ShareSettingsOf(*queue_.image, queue_.group);
+  settings_ = queue_.CurrentSettings();
   const Offset first = pending_.front().first;
   const Offset log_start = queue_.partition.context().log_start_offset();
   if (settings_.dead_letter_topic.empty()) return OnSent({}, pending_.back().end);

@@ -88,7 +88,8 @@ void OrderChannel::SendToLeaders(const OrdersRequest& request, Duration patience
   const auto gather = std::make_shared<Gather<OrdersResponse>>(by_leader.size(), std::move(join));
   gather->SetDeadline(context.executor, patience);
   const int64_t timestamp =
-      FirstTimestamp(metadata::ShareSettingsOf(*context.state().image, request.group), context.executor.WallNow());
+      FirstTimestamp(metadata::ShareSettingsOf(*context.state().image, context.settings.static_configs, request.group),
+                     context.executor.WallNow());
   size_t next = 0;
   for (const auto& [leader, indexes] : by_leader) {
     OrdersRequest part{request.group, {}};

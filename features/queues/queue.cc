@@ -39,7 +39,7 @@ Queue::Queue(QueueContext context, const share::ProgressTable::Row& row)
       id_(row.id),
       term_(context_.partition.replica().soft_state().term),
       delivery_(row.progress()),
-      in_key_order_(metadata::ShareSettingsOf(*context_.image, context_.group).in_key_order) {
+      in_key_order_(context_.CurrentSettings().in_key_order) {
   if (const share::Progress stored = row.progress(); in_key_order_ || !stored.backlogs.empty())
     keys_.emplace(stored, in_key_order_);
   commit_due_ = keys_.has_value();
@@ -72,7 +72,7 @@ bool Queue::Refresh() {
 
   metadata::ShareSettings& settings = context_.settings;
   const bool outdated = std::exchange(image_version_, context_.image->version()) != context_.image->version();
-  if (outdated) settings = metadata::ShareSettingsOf(*context_.image, context_.group);
+  if (outdated) settings = context_.CurrentSettings();
   // The next queue starts from committed progress and without locks, as the order of keys requires.
   if (settings.in_key_order != in_key_order_) {
     Close({ErrorCode::kInvalidRecordState, "share.ordering has changed, which ends all locks"});

@@ -16,9 +16,12 @@ class DeadLetterChannel;
 class QueueFindings;
 
 struct QueueContext {
+  metadata::ShareSettings CurrentSettings() const { return metadata::ShareSettingsOf(*image, static_configs, group); }
+
   partition::ShardState& shard;
-  partition::Partition& partition;  // valid until the queue closes
-  const metadata::ImagePtr& image;  // follows the shard's metadata
+  partition::Partition& partition;            // valid until the queue closes
+  const metadata::ImagePtr& image;            // follows the shard's metadata
+  const metadata::ConfigMap& static_configs;  // of the broker
   DeadLetterChannel& letters;
   SharedBudget& memory;  // of all queues on the node
   Holdings& holdings;

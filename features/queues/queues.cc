@@ -37,10 +37,11 @@ Result<std::shared_ptr<Queue>> Queues::Open(GroupId partition, const std::string
   const share::ProgressTable::Row* const row = local->context().state.shares().Find(group);
   if (row == nullptr) return Error{ErrorCode::kInvalidRecordState, "the share group does not consume this partition"};
 
-  const auto queue = std::make_shared<Queue>(
-      QueueContext{shard, *local, context_.states[shard.id.value].image, letters_, memory_, holdings_, stalls_, group,
-                   [this, partition] { ResumeLettersIn(partition, kResumeInterval); }},
-      *row);
+  const auto queue =
+      std::make_shared<Queue>(QueueContext{shard, *local, context_.states[shard.id.value].image,
+                                           context_.settings.static_configs, letters_, memory_, holdings_, stalls_,
+                                           group, [this, partition] { ResumeLettersIn(partition, kResumeInterval); }},
+                              *row);
   ShardOf(partition).queues[partition][group] = queue;
   queue->Start();
   return queue;

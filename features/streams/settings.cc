@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The settings of streams groups.
 #include "features/streams/pure/options.h"
+#include "kernel/config/default_options.h"
 #include "kernel/config/schema.h"
 #include "kernel/groups/options.h"
 
@@ -46,15 +47,38 @@ std::vector<OptionSpec> TimerOptions() {
            .fills = {&streams::Options::assignment_interval}}};
 }
 
+std::vector<OptionSpec> StateOptions() {
+  return {{.section = "streams",
+           .key = "task_offset_interval",
+           .type = OptionType::kDuration,
+           .default_text = "1m",
+           .range = "1ms..596h",
+           .doc = "How often members report the offsets of their state.",
+           .scope = Scope::kCluster,
+           .kafka_names = {"group.streams.task.offset.interval.ms"},
+           .fills = {&streams::Options::task_offset_interval}},
+          {.section = "streams",
+           .key = "acceptable_recovery_lag",
+           .type = OptionType::kInt,
+           .default_text = "10000",
+           .range = "0..9223372036854775807",
+           .doc = "The lag of a task's state, in records, up to which members call it caught up.",
+           .scope = Scope::kCluster,
+           .kafka_names = {"group.streams.acceptable.recovery.lag"},
+           .fills = {&streams::Options::acceptable_recovery_lag}},
+          {.section = "streams",
+           .key = "rack_tags",
+           .type = OptionType::kStringList,
+           .default_text = "",
+           .range = "",
+           .doc = "The client tags in which the instances with copies of a task should differ.",
+           .scope = Scope::kCluster,
+           .kafka_names = {"group.streams.rack.aware.assignment.tags"},
+           .fills = {&streams::Options::rack_tags}}};
+}
+
 std::vector<std::string> StreamsProblems(const Config& config) {
-  constexpr const char* kInterval = "streams.heartbeat_interval";
-  if (config.Find(kInterval) == nullptr || config.Find("streams.session_timeout") == nullptr) return {};
-  const auto options = config.Read<streams::Options>();
-  if (options.heartbeat_interval < options.session_timeout) return {};
-  const auto text = [](Duration time) { return std::to_string(time / std::chrono::milliseconds(1)) + "ms"; };
-  return {ProblemText(
-      config.Find(kInterval)->origin.where, kInterval,
-      text(options.heartbeat_interval) + " is not below streams.session_timeout, " + text(options.session_timeout))};
+  return HeartbeatProblems(config, "streams.heartbeat_interval", "streams.session_timeout");
 }
 
 }  // namespace
@@ -92,6 +116,7 @@ void DeclareStreams(Schema& schema) {
         .kafka_names = {"group.streams.max.size"},
         .fills = {&streams::Options::max_group_size}}});
   schema.AddOptions(TimerOptions());
+  schema.AddOptions(StateOptions());
 }
 
 }  // namespace chronik::config

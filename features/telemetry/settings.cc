@@ -25,6 +25,7 @@ void DeclareTelemetry(Schema& schema) {
         .doc = "The largest push of a client, also after decompression. Its shard waits while it is decompressed.",
         .scope = Scope::kCopied,
         .kafka_names = {"telemetry.max.bytes"},
+        .kafka_fit = KafkaFit::kNearest,
         .fills = {&telemetry::Options::max_push_bytes}},
        {.section = "telemetry",
         .key = "retry_timeout",

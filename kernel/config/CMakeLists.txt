@@ -6,7 +6,8 @@ chronik_library(chronik_config
           hazards.cc ways_in.cc json_document.cc kafka_names.cc kernel_options.cc
           listeners.cc loader.cc manual.cc security_options.cc nearest.cc node_value.cc option.cc peers.cc schema.cc settings.cc source.cc text.cc toml_document.cc value_text.cc
           scope.cc security_checks.cc store_options.cc warnings.cc plugin_kind.cc kernel_plugins.cc archive_options.cc balancer_options.cc
-  PUBLIC chronik_base
+          default_options.cc initial_topics.cc kafka_values.cc keyless_settings.cc
+  PUBLIC chronik_base chronik_metadata
   PRIVATE chronik_sdk jsoncpp_lib gflags)
 # The tools' Kafka client uses these two, and needs no gflags.
 chronik_unit(nearest.cc text.cc)

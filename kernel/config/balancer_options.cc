@@ -24,11 +24,12 @@ void DeclareBalancerOptions(Schema& schema) {
        .choices = {"full", "leaders", "off"},
        .doc = "`leaders`: leadership returns to the preferred replica. `full`: replicas are moved, too. Use one value on all "
               "nodes.",
-       .scope = Scope::kCluster, .kafka_names = {"auto.leader.rebalance.enable"}, .fills = {&SetBalancerMode}},
+       .scope = Scope::kCluster, .kafka_names = {"auto.leader.rebalance.enable"}, .kafka_values = "true=full|false=off",
+       .fills = {&SetBalancerMode}},
       {.section = "balancer", .key = "delay", .type = kDuration, .default_text = "5s", .range = "100ms..1h",
        .doc = "How long a node must have been working before it is given leaderships or replicas. For leaderships it "
               "doubles with each recent return, up to five minutes.",
-       .scope = Scope::kCluster, .kafka_names = {"leader.imbalance.check.interval.seconds"},
+       .scope = Scope::kCluster, .kafka_names = {"leader.imbalance.check.interval.seconds"}, .kafka_fit = KafkaFit::kNearest,
        .fills = {&model::BalancerOptions::delay}},
       {.section = "balancer", .key = "dead_node_timeout", .type = kDuration, .default_text = "15m", .range = "1s..8760h",
        .doc = "The replicas of a node that has been down for so long are rebuilt on other nodes, unless it is in "

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Rules that more than one key takes part in. A key whose own value was refused is absent here, and its rules wait.
 #include <algorithm>
+#include <cctype>
+#include <iterator>
 #include <optional>
 
+#include "kernel/config/default_options.h"
+#include "kernel/config/initial_topics.h"
 #include "kernel/config/security_checks.h"
 #include "kernel/config/settings.h"
 #include "kernel/config/store_options.h"
@@ -77,6 +81,22 @@ void CheckAdmin(Checker* check) {
     check->Refuse("admin.listen", parsed.error().message);
 }
 
+void CheckInitialTopics(Checker* check) {
+  const auto* entries = check->Find<std::vector<std::string>>(kInitialTopicsKey);
+  if (entries == nullptr) return;
+  if (const auto topics = ParseInitialTopics(*entries); !topics.ok())
+    check->Refuse(kInitialTopicsKey, topics.error().message);
+}
+
+// The id becomes a part of the names of the archive's objects.
+void CheckClusterId(Checker* check) {
+  constexpr size_t kBytesMax = 128;
+  const auto* id = check->Find<std::string>("cluster.id");
+  const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || std::string_view("._-+=").contains(c); };
+  if (id != nullptr && (id->size() > kBytesMax || !std::ranges::all_of(*id, fits)))
+    check->Refuse("cluster.id", "must be at most 128 letters, digits and characters of ._-+=");
+}
+
 void CheckRaftTiming(Checker* check) {
   constexpr int64_t kHeartbeatsPerElection = 3;  // one or two lost heartbeats must not start an election
   const auto* election = check->Find<int64_t>("raft.election_timeout_ms");
@@ -130,6 +150,10 @@ std::vector<std::string> CrossCheck(const Config& config) {
   check.RequireAtMost("broker.max_request_memory_per_connection", "broker.max_request_memory");
   check.RequireAtMost("cluster.min_insync_replicas", "cluster.replication_factor");
   check.RequireAtMost("groups.min_session_timeout", "groups.max_session_timeout");
+  std::ranges::move(HeartbeatProblems(config, "groups.consumer_heartbeat_interval", "groups.consumer_session_timeout"),
+                    std::back_inserter(check.problems_));
+  CheckInitialTopics(&check);
+  CheckClusterId(&check);
   CheckRaftTiming(&check);
   CheckCluster(&check);
   for (std::string& problem : StoreProblems(config)) check.problems_.push_back(std::move(problem));

@@ -2,27 +2,29 @@
 #include "kernel/config/kafka_names.h"
 
 #include <algorithm>
+#include <ranges>
 
+#include "kernel/config/keyless_settings.h"
 #include "kernel/config/text.h"
 
 namespace chronik::config {
+namespace {
+
+std::string Dotted(std::string_view name) {
+  std::string dotted = ToLower(Trim(name));
+  std::ranges::replace_if(dotted, [](char c) { return c == '_' || c == '-'; }, '.');
+  return dotted;
+}
+
+}  // namespace
 
 KafkaNames KafkaNamesOf(const std::vector<OptionSpec>& options) {
-  // No key stands for these, so no row can name them.
-  KafkaNames names = {
-      {"controller.listener.names", ""},
-      {"listener.security.protocol.map", "the protocol of each of broker.listeners"},
-      {"log.flush.interval.messages", ""},
-      {"log.flush.interval.ms", ""},
-      {"log.segment.bytes", "the topic config segment.bytes"},
-      {"offsets.topic.replication.factor", ""},
-      {"process.roles", ""},
-      {"ssl.client.auth", "tls_client_auth in broker.listeners"},
-      {"ssl.keystore.location", "tls_cert_file and tls_key_file in broker.listeners"},
-      {"ssl.truststore.location", "tls_ca_file in broker.listeners"},
-      {"transaction.state.log.replication.factor", ""},
-      {"zookeeper.connect", ""},
-  };
+  KafkaNames names;
+  for (const KeylessSettings& row : AllKeylessSettings()) {
+    if (!row.is_telling) continue;
+    for (const auto name : std::views::split(row.names, ' '))
+      names[{name.begin(), name.end()}] = row.kind == KeylessSettings::Kind::kPart ? row.text : "";
+  }
   for (const OptionSpec& spec : options) {
     for (const std::string& theirs : spec.kafka_names) names[theirs] = spec.name();
   }
@@ -30,11 +32,14 @@ KafkaNames KafkaNamesOf(const std::vector<OptionSpec>& options) {
 }
 
 std::string KafkaNameHint(const KafkaNames& names, std::string_view name) {
-  std::string dotted = ToLower(Trim(name));
-  std::ranges::replace_if(dotted, [](char c) { return c == '_' || c == '-'; }, '.');
-  const auto ours = names.find(dotted);
+  const auto ours = names.find(Dotted(name));
   if (ours == names.end()) return "";
-  return "; Kafka's " + dotted + " is " + (ours->second.empty() ? "not needed" : ours->second) + " here";
+  return "; Kafka's " + ours->first + " is " + (ours->second.empty() ? "not needed" : ours->second) + " here";
+}
+
+bool IsOnlyOfBrokers(const KafkaNames& names, std::string_view name) {
+  const std::string dotted = Dotted(name);
+  return names.contains(dotted) && !dotted.starts_with("compression.") && dotted != "fetch.max.bytes";
 }
 
 }  // namespace chronik::config

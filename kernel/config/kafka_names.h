@@ -20,4 +20,7 @@ KafkaNames KafkaNamesOf(const std::vector<OptionSpec>& options);
 // Letter case does not count, and underscores and hyphens stand for dots.
 std::string KafkaNameHint(const KafkaNames& names, std::string_view name);
 
+// Whether a variable of this name is meant for Kafka's broker, and not for an application. Spelt as above.
+bool IsOnlyOfBrokers(const KafkaNames& names, std::string_view name);
+
 }  // namespace chronik::config

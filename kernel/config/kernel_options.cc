@@ -11,6 +11,7 @@ namespace {
 
 using Specs = std::vector<OptionSpec>;
 using enum OptionType;
+using enum KafkaFit;
 
 constexpr int kMebibyteShift = 20;
 
@@ -33,7 +34,6 @@ void SetDiscoveryMode(ClusterSettings& cluster, const std::string& name) { clust
 void SetMigrationPolicy(model::Settings& settings, const std::string& name) {
   settings.groups.upgrades = name == "bidirectional" || name == "upgrade";
   settings.groups.downgrades = name == "bidirectional" || name == "downgrade";
-  settings.shown["group.consumer.migration.policy"] = name;
 }
 
 void SetSnapshotMebibytes(model::Settings& settings, uint64_t size) {
@@ -81,7 +81,7 @@ Specs BrokerOptions() {
        .fills = {&BrokerSettings::http_listen}},
       {.section = "broker", .key = "data_dir", .type = kPath, .default_text = "./chronik-data", .range = "",
        .doc = "Everything this node stores. One process at a time may use it.", .flag = "data-dir",
-       .kafka_names = {"log.dir", "log.dirs"}, .fills = {&BrokerSettings::data_dir}},
+       .kafka_names = {"log.dirs", "log.dir"}, .fills = {&BrokerSettings::data_dir}},
       {.section = "broker", .key = "plugin_dir", .type = kPath, .default_text = "", .range = "",
        .doc = "Where plugins are looked for.", .flag = "plugin-dir",
        .default_doc = "`../lib/chronik/plugins` beside the binary's folder", .may_be_empty = true,
@@ -89,7 +89,7 @@ Specs BrokerOptions() {
       {.section = "broker", .key = "shards", .type = kInt, .default_text = "0", .range = "0..1024",
        .doc = "Threads that serve partitions and connections; 0: one for each core that CPU affinity and the "
               "cgroup's quota allow, but at most 64, and one for each 32 MiB of `memory_budget`.",
-       .kafka_names = {"num.io.threads", "num.network.threads"}, .fills = {&BrokerSettings::shards}},
+       .fills = {&BrokerSettings::shards}},
       {.section = "broker", .key = "auto_create_topics", .type = kBool, .default_text = "true", .range = "",
        .doc = "Creates a topic when a client first asks for it.",
        .scope = Scope::kCluster, .kafka_names = {"auto.create.topics.enable"},
@@ -102,7 +102,20 @@ Specs BrokerOptions() {
               "(KIP-392).",
        .environment = "CHRONIK_FETCH_FROM_FOLLOWERS",
        .scope = Scope::kCluster, .kafka_names = {"replica.selector.class"},
+       .kafka_values = "org.apache.kafka.common.replica.RackAwareReplicaSelector=true|"
+                       "org.apache.kafka.common.replica.LeaderSelector=false",
        .fills = {&model::Settings::fetch_from_followers}},
+  };
+}
+
+Specs TopicOptions() {
+  return {
+      {.section = "broker", .key = "initial_topics", .type = kStringList, .default_text = "", .range = "",
+       .doc = "Topics that each start creates if they are missing, as `NAME:PARTITIONS:REPLICAS`, optionally with "
+              "`:CLEANUP_POLICY`."},
+      {.section = "broker", .key = "delete_topics", .type = kBool, .default_text = "true", .range = "",
+       .doc = "Lets clients delete topics. The dynamic config `delete.topic.enable` overrides it.",
+       .scope = Scope::kCluster, .kafka_names = {"delete.topic.enable"}},
   };
 }
 
@@ -127,14 +140,22 @@ Specs BrokerLimits() {
   return {
       {.section = "broker", .key = "max_connections", .type = kInt, .default_text = "10000", .range = "1..1000000",
        .doc = "Client connections at a time; one more is closed at once.",
-       .kafka_names = {"max.connections"}, .fills = {&BrokerSettings::max_connections}},
-      {.section = "broker", .key = "connections_max_idle", .type = kDuration, .default_text = "10m", .range = "1s..24h",
+       .kafka_names = {"max.connections"}, .kafka_fit = kNearest, .fills = {&BrokerSettings::max_connections}},
+      {.section = "broker", .key = "max_connections_per_ip", .type = kInt, .default_text = "2147483647",
+       .range = "1..2147483647",
+       .doc = "Client connections at a time from one IP address. The dynamic config of Kafka's name overrides it.",
+       .scope = Scope::kCopied, .kafka_names = {"max.connections.per.ip"}},
+      {.section = "broker", .key = "fetch_max_bytes", .type = kBytes, .default_text = "55MiB", .range = "1KiB..55MiB",
+       .doc = "The most records in one Fetch response, unless its first batch is larger. Capped by `memory_budget`.",
+       .scope = Scope::kCopied, .kafka_names = {"fetch.max.bytes"}, .kafka_fit = kNearest,
+       .fills = {&model::Settings::fetch_max_bytes}},
+      {.section = "broker", .key = "connections_max_idle", .type = kDuration, .default_text = "10m", .range = "1s..876000h",
        .doc = "A connection without a request for so long is closed.",
-       .scope = Scope::kCopied, .kafka_names = {"connections.max.idle.ms"},
-       .fills = {&BrokerSettings::connections_max_idle, &model::Settings::connections_max_idle}},
+       .scope = Scope::kCopied, .kafka_names = {"connections.max.idle.ms"}, .kafka_values = "-1=876000h",
+       .kafka_fit = kNearest, .fills = {&BrokerSettings::connections_max_idle}},
       {.section = "broker", .key = "socket_request_max_bytes", .type = kBytes, .default_text = "100MiB",
        .range = "1KiB..1GiB", .doc = "The largest request; a client that announces a larger one is disconnected.",
-       .scope = Scope::kCopied, .kafka_names = {"socket.request.max.bytes"},
+       .scope = Scope::kCopied, .kafka_names = {"socket.request.max.bytes"}, .kafka_fit = kNearest,
        .fills = {&BrokerSettings::socket_request_bytes_max, &model::Settings::request_max_bytes}},
       {.section = "broker", .key = "max_request_memory_per_connection", .type = kBytes, .default_text = "128MiB",
        .range = "1KiB..16GiB",
@@ -147,11 +168,12 @@ Specs BrokerLimits() {
        .doc = "Memory for the requests and responses of all connections. Beyond it large requests are read one at a "
               "time, unread Fetch responses are freed, and connections that send slowly or do not read are closed. "
               "At least `max_request_memory_per_connection`. Capped by its share of `memory_budget`.",
-       .kafka_names = {"queued.max.request.bytes"}, .fills = {&BrokerSettings::request_bytes_max}},
+       .kafka_names = {"queued.max.request.bytes"}, .kafka_values = "-1=512MiB", .kafka_fit = kNearest,
+       .fills = {&BrokerSettings::request_bytes_max}},
       {.section = "broker", .key = "message_max_bytes", .type = kBytes, .default_text = "1048588",
-       .range = "1KiB..1GiB",
+       .range = "1..1GiB",
        .doc = "The largest record batch, compressed as it comes. At most `socket_request_max_bytes`, and what the log store takes.",
-       .scope = Scope::kCluster, .kafka_names = {"message.max.bytes"},
+       .scope = Scope::kCluster, .kafka_names = {"message.max.bytes"}, .kafka_fit = kNearest,
        .fills = {&BrokerSettings::message_bytes_max, &model::Settings::message_max_bytes}},
   };
 }
@@ -161,13 +183,13 @@ Specs UpkeepOptions() {
       {.section = "broker", .key = "log_cleaner_backoff", .type = kDuration, .default_text = "15s",
        .range = "100ms..24h",
        .doc = "The pause of log compaction when no partition needs it.",
-       .scope = Scope::kCopied, .kafka_names = {"log.cleaner.backoff.ms"},
+       .scope = Scope::kCopied, .kafka_names = {"log.cleaner.backoff.ms"}, .kafka_fit = kNearest,
        .fills = {&model::Settings::cleaner_backoff}},
       {.section = "broker", .key = "log_cleaner_dedupe_buffer_size", .type = kBytes, .default_text = "128MiB",
        .range = "1MiB..1TiB",
        .doc = "Memory for keys during compaction, which the shards borrow in turn; a key takes 20 bytes. A partition "
               "with more new keys than fit is compacted in several passes. Capped by its share of `memory_budget`.",
-       .scope = Scope::kCopied, .kafka_names = {"log.cleaner.dedupe.buffer.size"},
+       .scope = Scope::kCopied, .kafka_names = {"log.cleaner.dedupe.buffer.size"}, .kafka_fit = kNearest,
        .fills = {&BrokerSettings::log_cleaner_dedupe_buffer_bytes}},
       {.section = "broker", .key = "log_retention_bytes", .type = kInt, .default_text = "-1",
        .range = "-1..9223372036854775807",
@@ -175,19 +197,19 @@ Specs UpkeepOptions() {
               "`retention.bytes` overrides it.",
        .scope = Scope::kCluster, .kafka_names = {"log.retention.bytes"},
        .fills = {&model::Settings::retention_bytes}},
-      {.section = "broker", .key = "producer_id_expiration", .type = kDuration, .default_text = "24h", .range = "1ms..596h",
+      {.section = "broker", .key = "producer_id_expiration", .type = kDuration, .default_text = "24h", .range = "1ms..597h",
        .doc = "How long a partition remembers an idle producer; checked with retention. Keep it above the producers' "
               "`delivery.timeout.ms`, or a late retry is stored twice.",
        .scope = Scope::kCluster, .kafka_names = {"producer.id.expiration.ms"},
        .fills = {&model::Settings::producer_id_expiration}},
       {.section = "broker", .key = "log_retention_check_interval", .type = kDuration, .default_text = "5m",
        .range = "100ms..24h", .doc = "How often retention by age and by size is applied.",
-       .scope = Scope::kCopied, .kafka_names = {"log.retention.check.interval.ms"},
+       .scope = Scope::kCopied, .kafka_names = {"log.retention.check.interval.ms"}, .kafka_fit = kNearest,
        .fills = {&model::Settings::retention_check_interval}},
       {.section = "broker", .key = "log_retention_ms", .type = kInt, .default_text = "604800000",
        .range = "-1..9223372036854775807",
        .doc = "Age at which segments are deleted, by their newest timestamps; -1: never. A topic's `retention.ms` comes first.",
-       .scope = Scope::kCluster, .kafka_names = {"log.retention.hours", "log.retention.minutes", "log.retention.ms"},
+       .scope = Scope::kCluster, .kafka_names = {"log.retention.ms", "log.retention.minutes", "log.retention.hours"},
        .fills = {&model::Settings::retention_ms}},
       {.section = "broker", .key = "log_scrub_bytes_per_second", .type = kBytes, .default_text = "4MiB",
        .range = "0..1TiB",
@@ -275,7 +297,11 @@ Specs ClusterOptions() {
       {.section = "cluster", .key = "node_id", .type = kInt, .default_text = "1", .range = "1..2147483647",
        .doc = "This node's id, unique in the cluster and kept for life; clients see it as the broker id.",
        .environment = "CHRONIK_NODE_ID", .flag = "node-id",
-       .kafka_names = {"broker.id", "node.id"}, .fills = {&BrokerSettings::node_id, &model::Settings::node_id}},
+       .kafka_names = {"node.id", "broker.id"}, .fills = {&BrokerSettings::node_id, &model::Settings::node_id}},
+      {.section = "cluster", .key = "id", .type = kString, .default_text = "", .range = "",
+       .doc = "The id under which clients know a new cluster, as Kafka's `CLUSTER_ID`; empty: a random one. An existing "
+              "cluster keeps its id. Nodes, `chronikctl` and the archive use it with a random suffix.",
+       .may_be_empty = true, .fills = {&model::Settings::chosen_cluster_id}},
       {.section = "cluster", .key = "rack", .type = kString, .default_text = "", .range = "",
        .doc = "This node's rack or zone, over which replicas are spread; if empty, that of its entry in [cluster.peers].",
        .may_be_empty = true,
@@ -312,7 +338,7 @@ Specs ClusterOptions() {
               "datacenter }`; `rpc_addr` is the Kafka port + 10000 unless it is given. As a variable: "
               "`1@host:9092;rack=r1,2@host2:9092`, or `host:9092,host2:9092`, whose ids count from 1.",
        .environment = "CHRONIK_CLUSTER_PEERS",
-       .kafka_names = {"controller.quorum.bootstrap.servers", "controller.quorum.voters"},
+       .kafka_names = {"controller.quorum.voters", "controller.quorum.bootstrap.servers"},
        .fills = {&ClusterSettings::peers}},
       {.section = "cluster.discovery", .key = "mode", .type = kEnum, .default_text = "static", .range = "",
        .choices = {"static", "dns", "etcd", "consul"},
@@ -342,15 +368,15 @@ Specs GroupOptions() {
        .scope = Scope::kCluster, .kafka_names = {"offsets.topic.num.partitions"},
        .fills = {&model::Settings::offsets_topic_partitions}},
       {.section = "groups", .key = "initial_rebalance_delay", .type = kDuration, .default_text = "3s",
-       .range = "0s..10m",
+       .range = "0s..597h",
        .doc = "How long an empty group waits for more members before its first assignment.",
        .scope = Scope::kCluster, .kafka_names = {"group.initial.rebalance.delay.ms"},
        .fills = {&groups::Options::initial_rebalance_delay}},
-      {.section = "groups", .key = "min_session_timeout", .type = kDuration, .default_text = "6s", .range = "1ms..24h",
+      {.section = "groups", .key = "min_session_timeout", .type = kDuration, .default_text = "6s", .range = "0s..597h",
        .doc = "The shortest session timeout that a member may ask for.",
        .scope = Scope::kCluster, .kafka_names = {"group.min.session.timeout.ms"},
        .fills = {&groups::Options::min_session_timeout}},
-      {.section = "groups", .key = "max_session_timeout", .type = kDuration, .default_text = "30m", .range = "1ms..24h",
+      {.section = "groups", .key = "max_session_timeout", .type = kDuration, .default_text = "30m", .range = "1ms..597h",
        .doc = "The longest session timeout that a member may ask for.",
        .scope = Scope::kCluster, .kafka_names = {"group.max.session.timeout.ms"},
        .fills = {&groups::Options::max_session_timeout}},
@@ -358,8 +384,24 @@ Specs GroupOptions() {
        .range = "1m..876000h",
        .doc = "How long the committed offsets of a group without members are kept. Unless it is set, they also stay "
               "for as long as their topic keeps a record.",
-       .scope = Scope::kCluster, .kafka_names = {"offsets.retention.minutes"},
+       .scope = Scope::kCluster, .kafka_names = {"offsets.retention.minutes"}, .kafka_fit = kNearest,
        .fills = {&groups::Options::offsets_retention}},
+      {.section = "groups", .key = "offsets_retention_check_interval", .type = kDuration, .default_text = "10m",
+       .range = "100ms..24h", .doc = "How often expired offsets are removed.",
+       .scope = Scope::kCopied, .kafka_names = {"offsets.retention.check.interval.ms"}, .kafka_fit = kNearest,
+       .fills = {&groups::Options::expiry_interval}},
+      {.section = "groups", .key = "max_offset_metadata_bytes", .type = kInt, .default_text = "4096", .range = "0..32767",
+       .doc = "The longest text that a client may commit with an offset.",
+       .scope = Scope::kCluster, .kafka_names = {"offset.metadata.max.bytes"}, .kafka_fit = kNearest,
+       .fills = {&groups::Options::max_offset_metadata_bytes}},
+      {.section = "groups", .key = "max_size", .type = kInt, .default_text = "10000", .range = "1..2147483647",
+       .doc = "The most members of a classic group.",
+       .scope = Scope::kCluster, .kafka_names = {"group.max.size"}, .fills = {&groups::Options::max_group_size}},
+  };
+}
+
+Specs ConsumerProtocolOptions() {
+  return {
       {.section = "groups", .key = "consumer_protocol", .type = kBool, .default_text = "true", .range = "",
        .doc = "Serves consumers with `group.protocol=consumer` (KIP-848). Without it they fail with `UNSUPPORTED_VERSION`.",
        .scope = Scope::kCluster, .kafka_names = {"group.coordinator.rebalance.protocols"},
@@ -368,6 +410,29 @@ Specs GroupOptions() {
        .range = "", .choices = {"bidirectional", "upgrade", "downgrade", "disabled"},
        .doc = "The directions in which a group with members may change between the classic protocol and KIP-848.",
        .scope = Scope::kCluster, .kafka_names = {"group.consumer.migration.policy"}, .fills = {&SetMigrationPolicy}},
+      {.section = "groups", .key = "consumer_session_timeout", .type = kDuration, .default_text = "45s",
+       .range = "100ms..30m",
+       .doc = "How long a KIP-848 consumer keeps its partitions without a heartbeat. A group's configs override this key "
+              "and the next two.",
+       .scope = Scope::kCluster, .kafka_names = {"group.consumer.session.timeout.ms"},
+       .fills = {&groups::Options::consumer_session_timeout}},
+      {.section = "groups", .key = "consumer_heartbeat_interval", .type = kDuration, .default_text = "5s",
+       .range = "10ms..30s", .doc = "The time between its heartbeats. It must be below `consumer_session_timeout`.",
+       .scope = Scope::kCluster, .kafka_names = {"group.consumer.heartbeat.interval.ms"},
+       .fills = {&groups::Options::consumer_heartbeat_interval}},
+      {.section = "groups", .key = "consumer_assignment_interval", .type = kDuration, .default_text = "0s",
+       .range = "0s..10m", .doc = "The least time between two assignments of such a group.",
+       .scope = Scope::kCluster, .kafka_names = {"group.consumer.assignment.interval.ms"},
+       .fills = {&groups::Options::consumer_assignment_interval}},
+      {.section = "groups", .key = "consumer_assignor", .type = kEnum, .default_text = "uniform", .range = "",
+       .choices = {"uniform", "range"}, .doc = "The assignor of such a group, unless its members ask for the other.",
+       .scope = Scope::kCluster, .kafka_names = {"group.consumer.assignors"},
+       .kafka_values = "uniform,range=uniform|range,uniform=range|uniform=uniform|range=range",
+       .fills = {&groups::Options::default_assignor}},
+      {.section = "groups", .key = "consumer_max_size", .type = kInt, .default_text = "10000", .range = "1..2147483647",
+       .doc = "The most members of such a group.",
+       .scope = Scope::kCluster, .kafka_names = {"group.consumer.max.size"},
+       .fills = {&groups::Options::max_consumer_group_size}},
   };
 }
 
@@ -378,19 +443,24 @@ Specs TransactionOptions() {
               "transactions. Cannot be changed later.",
        .scope = Scope::kCluster, .kafka_names = {"transaction.state.log.num.partitions"},
        .fills = {&model::Settings::transactions_topic_partitions}},
-      {.section = "transactions", .key = "max_timeout", .type = kDuration, .default_text = "15m", .range = "1s..24h",
+      {.section = "transactions", .key = "max_timeout", .type = kDuration, .default_text = "15m", .range = "1ms..597h",
        .doc = "The longest transaction timeout that a producer may ask for.",
        .scope = Scope::kCluster, .kafka_names = {"transaction.max.timeout.ms"},
        .fills = {&txn::Options::max_timeout}},
       {.section = "transactions", .key = "id_expiration", .type = kDuration, .default_text = "168h",
-       .range = "1m..876000h",
+       .range = "1ms..876000h",
        .doc = "How long a transactional id without transactions is remembered.",
        .scope = Scope::kCluster, .kafka_names = {"transactional.id.expiration.ms"},
        .fills = {&txn::Options::id_expiration}},
+      {.section = "transactions", .key = "id_expiration_check_interval", .type = kDuration, .default_text = "1h",
+       .range = "100ms..24h", .doc = "How often expired transactional ids are removed.",
+       .scope = Scope::kCopied, .kafka_names = {"transaction.remove.expired.transaction.cleanup.interval.ms"},
+       .kafka_fit = kNearest, .fills = {&txn::Options::expiry_interval}},
       {.section = "transactions", .key = "timeout_check_interval", .type = kDuration, .default_text = "10s",
        .range = "10ms..1h",
        .doc = "How often the coordinator looks for transactions that took too long, and aborts them.",
        .scope = Scope::kCluster, .kafka_names = {"transaction.abort.timed.out.transaction.cleanup.interval.ms"},
+       .kafka_fit = kNearest,
        .fills = {&txn::Options::abort_interval}},
   };
 }
@@ -401,7 +471,7 @@ Specs RaftOptions() {
        .doc = "A follower that hears nothing for so long stands for election. At least three times "
               "`heartbeat_interval_ms`.",
        .environment = "CHRONIK_RAFT_ELECTION_TIMEOUT_MS",
-       .scope = Scope::kCluster, .kafka_names = {"controller.quorum.election.timeout.ms"},
+       .scope = Scope::kCluster, .kafka_names = {"controller.quorum.election.timeout.ms"}, .kafka_fit = kNearest,
        .fills = {&RaftSettings::election_timeout}},
       {.section = "raft", .key = "heartbeat_interval_ms", .type = kInt, .default_text = "100", .range = "10..20000",
        .doc = "How often a leader shows that it lives.",
@@ -422,7 +492,7 @@ Specs RaftOptions() {
       {.section = "raft", .key = "rpc_timeout_ms", .type = kInt, .default_text = "5000", .range = "10..600000",
        .doc = "When a request to another node counts as lost; twice as long for those of transactions, which wait for a "
               "commit. Raft repeats its own messages by the heartbeat.",
-       .scope = Scope::kCopied, .kafka_names = {"controller.quorum.request.timeout.ms"},
+       .scope = Scope::kCopied, .kafka_names = {"controller.quorum.request.timeout.ms"}, .kafka_fit = kNearest,
        .fills = {&RaftSettings::rpc_timeout}},
       {.section = "raft", .key = "max_inflight_messages", .type = kInt, .default_text = "256", .range = "1..65536",
        .doc = "Appends on their way to one follower.",
@@ -432,7 +502,7 @@ Specs RaftOptions() {
        .scope = Scope::kCopied, .fills = {&model::Settings::replica_lag_max_entries}, .only_in_cluster = true},
       {.section = "raft.advanced", .key = "replica_lag_max_ms", .type = kInt, .default_text = "10000",
        .range = "100..3600000", .doc = "A follower behind for longer leaves the in-sync replicas.",
-       .scope = Scope::kCopied, .kafka_names = {"replica.lag.time.max.ms"},
+       .scope = Scope::kCopied, .kafka_names = {"replica.lag.time.max.ms"}, .kafka_fit = kNearest,
        .fills = {&model::Settings::replica_lag_max}, .only_in_cluster = true},
       {.section = "raft.advanced", .key = "enable_leadership_transfer", .type = kBool, .default_text = "true",
        .range = "",
@@ -479,12 +549,13 @@ void DeclareKernel(Schema& schema) {
        }) {
     schema.AddSection(std::move(section));
   }
-  for (const auto rows :
-       {BrokerOptions, MemoryOptions, BrokerLimits, UpkeepOptions, SecurityOptions, OAuthOptions, AdminOptions,
-        LogOptions, PluginOptions, ClusterOptions, GroupOptions, TransactionOptions, RaftOptions}) {
+  for (const auto rows : {BrokerOptions, TopicOptions, MemoryOptions, BrokerLimits, UpkeepOptions, SecurityOptions,
+                          OAuthOptions, AdminOptions, LogOptions, PluginOptions, ClusterOptions, GroupOptions,
+                          ConsumerProtocolOptions, TransactionOptions, RaftOptions}) {
     schema.AddOptions(rows());
   }
   DeclareKernelPlugins(schema);
+  DeclareTopicDefaults(schema);
   DeclareBalancerOptions(schema);
   DeclareArchiveOptions(schema);
 }

@@ -12,5 +12,6 @@ void DeclareKernel(Schema& schema);
 void DeclareKernelPlugins(Schema& schema);
 void DeclareArchiveOptions(Schema& schema);
 void DeclareBalancerOptions(Schema& schema);
+void DeclareTopicDefaults(Schema& schema);
 
 }  // namespace chronik::config

@@ -19,15 +19,18 @@ constexpr std::array<std::string_view, 4> kProtocols = {"plaintext", "ssl", "sas
 
 using ListenerFields = std::vector<std::pair<std::string, std::string>>;
 
-constexpr std::array<std::pair<std::string_view, std::string Listener::*>, 8> kTextFields = {{
+constexpr std::array<std::pair<std::string_view, std::string Listener::*>, 11> kTextFields = {{
     {"name", &Listener::name},
     {"protocol", &Listener::protocol},
     {"tls_cert_file", &Listener::tls_cert_file},
     {"tls_key_file", &Listener::tls_key_file},
     {"tls_key_password_file", &Listener::tls_key_password_file},
     {"tls_ca_file", &Listener::tls_ca_file},
+    {"tls_ca_password_file", &Listener::tls_ca_password_file},
     {"tls_crl_file", &Listener::tls_crl_file},
     {"tls_client_auth", &Listener::tls_client_auth},
+    {"sasl_mechanisms", &Listener::sasl_mechanisms},
+    {"plain_users_file", &Listener::plain_users_file},
 }};
 
 Error BadListener(std::string what) { return {ErrorCode::kConfig, std::move(what)}; }
@@ -61,6 +64,8 @@ Status CheckTlsFields(Listener& listener) {
     return BadListener(listener.protocol + " needs tls_cert_file and tls_key_file");
   if (listener.tls_ca_file.empty() && !listener.tls_crl_file.empty())
     return BadListener("tls_crl_file needs tls_ca_file");
+  if (listener.tls_ca_file.empty() && !listener.tls_ca_password_file.empty())
+    return BadListener("tls_ca_password_file needs tls_ca_file");
   if (listener.tls_ca_file.empty())
     return listener.tls_client_auth.empty() ? Status() : BadListener("tls_client_auth needs tls_ca_file");
   if (listener.tls_client_auth.empty()) listener.tls_client_auth = "required";
@@ -79,6 +84,8 @@ Status CompleteListener(Listener& listener) {
   if (listener.listen.empty()) return BadListener("it needs `listen`");
   if (listener.advertised.IsWildcard() || (!listener.advertised.empty() && listener.advertised.port == 0))
     return BadListener("clients cannot connect to " + listener.advertised.ToString());
+  if (!listener.sasl() && !(listener.sasl_mechanisms + listener.plain_users_file).empty())
+    return BadListener("sasl_mechanisms and plain_users_file need the protocol sasl_ssl or sasl_plaintext");
   return CheckTlsFields(listener);
 }
 
@@ -174,6 +181,28 @@ std::string FormatListeners(const std::vector<Listener>& listeners) {
     out += "listen = " + QuoteToml(listener.listen.ToString()) + " }";
   }
   return out + "]";
+}
+
+std::string ListenerTable(const Listener& listener) {
+  std::string out = "[[broker.listeners]]\n";
+  const auto add = [&out](std::string_view field, const std::string& value) {
+    if (!value.empty()) out.append(field).append(" = ").append(QuoteToml(value)) += '\n';
+  };
+  for (const auto& [field, member] : kTextFields) {
+    add(field, listener.*member);
+    if (field != "protocol") continue;
+    add("listen", listener.listen.ToString());
+    add("advertised", listener.advertised.ToString());
+  }
+  return out;
+}
+
+std::vector<std::string> MechanismsOf(const Listener& listener) {
+  std::string list = listener.sasl_mechanisms;
+  std::ranges::replace(list, ' ', ',');
+  std::vector<std::string> names = SplitList(list);
+  std::erase(names, "");
+  return names;
 }
 
 bool HasDefaultListener(const Config& config) {

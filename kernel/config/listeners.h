@@ -27,4 +27,8 @@ std::vector<Listener> NamedListeners(const Config& config);
 // Those, after the default listener if there is one.
 std::vector<Listener> AllListeners(const Config& config);
 
+std::string ListenerTable(const Listener& listener);  // as it stands in a file
+// Those that the listener names itself.
+std::vector<std::string> MechanismsOf(const Listener& listener);
+
 }  // namespace chronik::config

@@ -142,8 +142,7 @@ std::string KafkaVariables(const KafkaNames& kafka, const std::map<std::string, 
   for (const auto& [name, value] : environment) {
     if (!name.starts_with("KAFKA_")) continue;
     const size_t prefix = std::string_view(name.starts_with("KAFKA_CFG_") ? "KAFKA_CFG_" : "KAFKA_").size();
-    if (!KafkaNameHint(kafka, name.substr(prefix)).empty())
-      names += (names.empty() ? "" : ", ") + std::string(Trim(name));
+    if (IsOnlyOfBrokers(kafka, name.substr(prefix))) names += (names.empty() ? "" : ", ") + std::string(Trim(name));
   }
   return names;
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // docs/configuration.md from the registry.
+#include <ranges>
+
 #include "kernel/config/explain.h"
+#include "kernel/config/keyless_settings.h"
 #include "kernel/config/scope.h"
 
 namespace chronik::config {
@@ -23,12 +26,12 @@ at the start, the plugins' keys too: a change needs a restart.
 
 Every key has an environment variable: `CHRONIK_`, its section and its name, in upper case with underscores. Examples are
 `CHRONIK_BROKER_LISTEN` and `CHRONIK_PLUGINS_TRANSPORT_TLS`. The tables list flags and additional variables. A name of Apache
-Kafka's, such as `num.partitions`, is refused with the key to use instead. So is a configuration that would ignore a protection or leave
+Kafka's, such as `num.partitions`, is refused with the [key to use](#kafkas-settings). So is a configuration that would ignore a protection or leave
 a [way in](security.md#ways-in) open: the start and `--check-config` exit with 78, and name the line to write.
 
 The scope says whose a setting is. `node`: its own. `copied`: `chronikctl cluster add` gives it to a new node, but nodes may
 differ. `cluster`: likewise, and health warns with `settings_differ` while nodes differ. Nodes compare checksums, into which no
-secret goes; of listeners they compare only names, protocols and `tls_client_auth`.
+secret goes; of listeners they compare only names, protocols, `tls_client_auth` and `sasl_mechanisms`.
 
 | type | spellings, in any letter case |
 |---|---|
@@ -76,6 +79,43 @@ void AppendTableHead(std::string* out) {
   *out += "\n| key | type | default | variable, flag | meaning | scope |\n|---|---|---|---|---|---|\n";
 }
 
+// `a`, `b` for the words of a text.
+std::string CodeList(std::string_view words, char separator) {
+  std::string out;
+  for (const auto word : std::views::split(words, separator))
+    out += (out.empty() || word.empty() ? "" : ", ") + Code({word.begin(), word.end()});
+  return out;
+}
+
+void AppendKeyless(KeylessSettings::Kind kind, std::string* out) {
+  for (const KeylessSettings& row : AllKeylessSettings()) {
+    if (row.kind != kind) continue;
+    *out += "| " + CodeList(row.names, ' ') + " | ";
+    if (kind == KeylessSettings::Kind::kFixed)
+      *out += (row.values.empty() ? "none" : CodeList(row.values, '|')) + " | ";
+    *out += Cell(row.text) + " |\n";
+  }
+}
+
+void AppendKafkaSettings(const Schema& schema, std::string* out) {
+  *out +=
+      "\n## Kafka's settings\n\nThe [image and `chronikctl config from-kafka`](kafka-settings.md) apply these. A name "
+      "that "
+      "ends in `*` stands for those that no earlier row has.\n\n| Kafka | chronik |\n|---|---|\n";
+  std::map<std::string, std::string> rows;
+  for (const OptionSpec& spec : schema.options()) {
+    std::string names;
+    for (const std::string& name : spec.kafka_names) names += (names.empty() ? "" : ", ") + Code(name);
+    if (!names.empty()) rows[names] = Code(spec.name());
+  }
+  for (const auto& [theirs, ours] : rows) out->append("| ").append(theirs).append(" | ").append(ours).append(" |\n");
+  AppendKeyless(KeylessSettings::Kind::kPart, out);
+  *out += "\nAnother value of these stops the start:\n\n| Kafka | accepted | instead |\n|---|---|---|\n";
+  AppendKeyless(KeylessSettings::Kind::kFixed, out);
+  *out += "\nThese have no effect on an application:\n\n| Kafka | why |\n|---|---|\n";
+  AppendKeyless(KeylessSettings::Kind::kNoEffect, out);
+}
+
 }  // namespace
 
 std::string GenerateManual(const Schema& schema) {
@@ -102,6 +142,7 @@ std::string GenerateManual(const Schema& schema) {
     AppendTableHead(&out);
     for (const OptionSpec& spec : example.Options()) AppendRow(spec, &out);
   }
+  AppendKafkaSettings(schema, &out);
   return out;
 }
 

@@ -20,6 +20,12 @@ enum class Scope : uint8_t {
   kCluster,  // likewise, and health warns if nodes differ
 };
 
+// What becomes of a number of Kafka's that lies outside a key's range.
+enum class KafkaFit : uint8_t {
+  kExact,    // it is refused
+  kNearest,  // it becomes the bound: the key is a ceiling, or only tunes the node
+};
+
 struct OptionSpec {
   std::string section;  // "broker", "plugins.log_store"
   std::string key;      // "listen"
@@ -33,10 +39,13 @@ struct OptionSpec {
   std::string default_doc = {};             // what stands in the manual for a default that depends on the machine
   bool may_be_empty = false;                // of kString, kSecret, kPath, kHostPort: is "" a value?
   Scope scope = Scope::kNode;
-  std::vector<std::string> kafka_names = {};  // an operator who writes one of these is told this key
-  std::vector<Target> fills = {};             // see Config::Fill
-  bool only_in_cluster = false;               // without cluster.enabled, it fills nothing
-  std::string after = {};                     // the key that it follows in the manual; empty: the section's last one
+  // Kafka's broker settings that this key stands for; an earlier one outranks a later one. See kafka_values.h.
+  std::vector<std::string> kafka_names = {};
+  std::string kafka_values = {};  // all of a choice, or some numbers, as KAFKAS=OURS: "true=full|false=off"
+  KafkaFit kafka_fit = KafkaFit::kExact;
+  std::vector<Target> fills = {};  // see Config::Fill
+  bool only_in_cluster = false;    // without cluster.enabled, it fills nothing
+  std::string after = {};          // the key that it follows in the manual; empty: the section's last one
 
   std::string name() const { return section + '.' + key; }
   std::string variable() const;  // the one that every key has: CHRONIK_BROKER_LISTEN for broker.listen

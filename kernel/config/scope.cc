@@ -26,7 +26,8 @@ std::string SharedText(const Config& config, const Entry& entry) {
   std::vector<std::string> names;
   if (HasDefaultListener(config)) names.push_back(std::string(kDefaultListenerName) + " plaintext ");
   for (const Listener& listener : *listeners)
-    names.push_back(listener.name + ' ' + listener.protocol + ' ' + listener.tls_client_auth);
+    names.push_back(listener.name + ' ' + listener.protocol + ' ' + listener.tls_client_auth +
+                    SortedText(MechanismsOf(listener)));
   return SortedText(std::move(names));
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "kernel/config/findings.h"
+#include "kernel/config/listeners.h"
 #include "kernel/model/settings.h"
 
 namespace chronik::config {
@@ -15,6 +16,14 @@ void CheckMechanisms(Findings& found) {
   for (const std::string& name : mechanisms) {
     if (std::ranges::count(known, name) == 0)
       found.Add("security.sasl_mechanisms", "'" + name + "' is not PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
+  }
+  const StringList& offered = mechanisms.empty() ? known : mechanisms;
+  for (const Listener& listener : NamedListeners(found.config)) {
+    for (const std::string& name : MechanismsOf(listener)) {
+      if (std::ranges::count(offered, name) == 0)
+        found.Add("broker.listeners",
+                  "listener " + listener.name + ": '" + name + "' is not one of security.sasl_mechanisms");
+    }
   }
   const bool has_jwks = !found.Text("security.oauth.jwks_url").empty();
   const bool listed = std::ranges::count(mechanisms, "OAUTHBEARER") != 0;
@@ -68,6 +77,8 @@ std::vector<OptionSpec> SecurityOptions() {
        .doc = "Checks every request against the ACLs, and denies what none allows. Use one value on all nodes. A "
               "cluster can have ACLs only if this is written, as true or false.",
        .scope = Scope::kCluster, .kafka_names = {"authorizer.class.name"},
+       .kafka_values = "org.apache.kafka.metadata.authorizer.StandardAuthorizer=true|"
+                       "kafka.security.authorizer.AclAuthorizer=true|kafka.security.auth.SimpleAclAuthorizer=true",
        .fills = {&SecuritySettings::authorization, &model::Settings::authorization, &groups::Options::filter_patterns}},
       {.section = "security", .key = "allow_everyone_if_no_acl_found", .type = kBool, .default_text = "false", .range = "",
        .doc = "Everybody may use a resource that no ACL covers. That includes the cluster, and so its ACLs and users, until "
@@ -78,8 +89,8 @@ std::vector<OptionSpec> SecurityOptions() {
        .doc = "Principals that may do everything, such as `User:admin`.",
        .scope = Scope::kCluster, .kafka_names = {"super.users"}, .fills = {&SecuritySettings::super_users}},
       {.section = "security", .key = "first_user_file", .type = kPath, .default_text = "", .range = "",
-       .doc = "A user's name and password hashes, as `chronikctl cluster init` writes them. A node that first starts in a "
-              "cluster without users, ACLs and topics creates this user.",
+       .doc = "The names and password hashes of users, as `chronikctl cluster init` writes them. A node that first starts "
+              "in a cluster without users, ACLs and topics creates them.",
        .may_be_empty = true, .scope = Scope::kNode},
       {.section = "security", .key = "sasl_mechanisms", .type = kStringList, .default_text = "", .range = "",
        .doc = "What SASL listeners offer of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER. Empty: the first three, "
@@ -93,7 +104,7 @@ std::vector<OptionSpec> SecurityOptions() {
        .fills = {&SecuritySettings::principal_mapping_rules}},
       {.section = "security", .key = "max_session_lifetime", .type = kDuration, .default_text = "0s", .range = "0s..8760h",
        .doc = "How long after SASL a client must authenticate again (KIP-368); 0: never. A session also ends with its token.",
-       .scope = Scope::kCluster, .kafka_names = {"connections.max.reauth.ms"},
+       .scope = Scope::kCluster, .kafka_names = {"connections.max.reauth.ms"}, .kafka_fit = KafkaFit::kNearest,
        .fills = {&SecuritySettings::max_session_lifetime}},
       {.section = "security", .key = "max_metadata_age", .type = kDuration, .default_text = "15s", .range = "1s..8760h",
        .doc = "A node that could not confirm its users and ACLs with the metadata's majority for so long disconnects the "
@@ -104,7 +115,8 @@ std::vector<OptionSpec> SecurityOptions() {
        .scope = Scope::kCluster, .fills = {&SecuritySettings::authentication_timeout}},
       {.section = "security", .key = "authentication_max_bytes", .type = kBytes, .default_text = "16KiB",
        .range = "1KiB..1MiB", .doc = "The largest request before SASL has succeeded. Raise it for larger tokens.",
-       .scope = Scope::kCluster, .fills = {&SecuritySettings::authentication_max_bytes}},
+       .scope = Scope::kCluster, .kafka_names = {"sasl.server.max.receive.size"}, .kafka_fit = KafkaFit::kNearest,
+       .fills = {&SecuritySettings::authentication_max_bytes}},
       {.section = "security", .key = "audit_log", .type = kPath, .default_text = "", .range = "",
        .doc = "The file for failed authentications, denials and administrative changes, one JSON object a line; it may be "
               "renamed at any time. Empty: they go to the broker's log if `authorization` is on.",
@@ -156,6 +168,7 @@ std::vector<OptionSpec> OAuthOptions() {
       {.section = "security.oauth", .key = "refresh_interval", .type = kDuration, .default_text = "5m", .range = "1s..24h",
        .doc = "How often the keys are read again. A token with an unknown key has them read at once, every 10 s at most.",
        .scope = Scope::kCluster, .kafka_names = {"sasl.oauthbearer.jwks.endpoint.refresh.ms"},
+       .kafka_fit = KafkaFit::kNearest,
        .fills = {&OAuthSettings::refresh_interval}},
       {.section = "security.oauth", .key = "clock_skew", .type = kDuration, .default_text = "30s", .range = "0s..1h",
        .doc = "By how much the clocks of the provider and of this node may differ.",

@@ -53,6 +53,9 @@ struct Listener {
   std::string tls_client_auth = {};  // with tls_ca_file: "required" or "requested"
   std::string tls_key_password_file = {};
   std::string tls_crl_file = {};
+  std::string tls_ca_password_file = {};  // empty: that of the key
+  std::string sasl_mechanisms = {};       // separated by blanks or commas; empty: all that the node offers
+  std::string plain_users_file = {};
 
   friend bool operator==(const Listener&, const Listener&) = default;
 };

@@ -27,6 +27,8 @@ struct Options {
 
   Duration consumer_session_timeout = std::chrono::seconds(45);     // group.consumer.session.timeout.ms
   Duration consumer_heartbeat_interval = std::chrono::seconds(5);   // group.consumer.heartbeat.interval.ms
+  Duration consumer_assignment_interval{};                          // group.consumer.assignment.interval.ms
+  size_t max_share_group_size = 1000;                               // group.share.max.size
   Duration max_consumer_rebalance_timeout = std::chrono::hours(1);  // ours: so that a revocation ends
   size_t max_consumer_group_size = 10000;                           // group.consumer.max.size
   std::string default_assignor = "uniform";                         // the first of group.consumer.assignors

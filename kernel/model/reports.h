@@ -22,6 +22,7 @@ struct DiskSpace {
   int64_t total_bytes = -1;  // -1: not known
   int64_t usable_bytes = -1;
   uint64_t volume = 0;  // equal for directories that share their space; 0: not known
+  int used_inodes_percent = 0;
 };
 
 // One who holds the cluster's metadata, as its leader sees it.

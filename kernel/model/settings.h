@@ -44,13 +44,14 @@ struct Settings {
   uint32_t request_max_bytes = 100 << 20;  // the listener's limit; only shown to clients
   uint32_t fetch_max_bytes = 57671680;     // of the records of one response, unless its first batch is larger
   uint64_t tail_cache_bytes_per_shard = 64 << 20;
-  uint64_t read_bytes_per_shard = 64 << 20;                // that fetches are reading from the log store at a time
-  uint64_t peer_backlog_bytes = 64 << 20;                  // received from other nodes and not yet handled
-  uint64_t max_partitions_per_node = UINT64_MAX;           // replicas; checked when clients create partitions
-  std::string listener;                                    // Kafka's `listeners`; only shown to clients
-  std::chrono::milliseconds connections_max_idle{600000};  // likewise
-  std::map<std::string, std::string, std::less<>> shown;   // likewise, by Kafka's names
-  std::map<std::string, std::string> kafka_counterparts;   // the setting to use, by Kafka's name; for messages
+  uint64_t read_bytes_per_shard = 64 << 20;               // that fetches are reading from the log store at a time
+  uint64_t peer_backlog_bytes = 64 << 20;                 // received from other nodes and not yet handled
+  uint64_t max_partitions_per_node = UINT64_MAX;          // replicas; checked when clients create partitions
+  std::string listener;                                   // Kafka's `listeners`; only shown to clients
+  std::map<std::string, std::string, std::less<>> shown;  // likewise, by Kafka's names
+  metadata::ConfigMap static_configs;                     // the written settings that Kafka has too, under its names
+  std::string chosen_cluster_id;                          // see metadata/cluster_id.h
+  std::map<std::string, std::string> kafka_counterparts;  // the setting to use, by Kafka's name; for messages
   std::chrono::milliseconds tick{100};
   uint32_t election_ticks = 10;
   uint32_t heartbeat_ticks = 1;

@@ -95,7 +95,8 @@ ShareCall::Outcome ShareCall::ToOutcome(const std::optional<Error>& error) {
 }
 
 std::chrono::milliseconds ShareCall::lock_duration() const {
-  return metadata::ShareSettingsOf(*call_->broker.cluster.image(), key_.first).lock_duration;
+  const broker::ClusterView& cluster = call_->broker.cluster;
+  return metadata::ShareSettingsOf(*cluster.image(), cluster.settings().static_configs, key_.first).lock_duration;
 }
 
 }  // namespace chronik::api

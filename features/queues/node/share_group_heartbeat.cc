@@ -18,7 +18,9 @@ void HandleShareGroupHeartbeat(CallPtr call) {
   const auto allowed = [&](const std::string& topic) { return call->Authorize(Response(), kDescribeTopic, topic); };
   if (request.subscribed_topic_names && !std::ranges::all_of(*request.subscribed_topic_names, allowed)) return;
 
-  const metadata::ShareSettings settings = metadata::ShareSettingsOf(*call->broker.cluster.image(), request.group_id);
+  const broker::ClusterView& cluster = call->broker.cluster;
+  const metadata::ShareSettings settings =
+      metadata::ShareSettingsOf(*cluster.image(), cluster.settings().static_configs, request.group_id);
   groups::ShareGroupHeartbeat beat{.group = request.group_id,
                                    .member = std::move(request.member_id),
                                    .epoch = request.member_epoch,

@@ -12,10 +12,6 @@
 namespace chronik::metadata {
 namespace {
 
-constexpr ConfigKey ShareNumber(const char* name, const char* standard, double min, double max, const char* doc) {
-  return {name, ConfigType::kInt, standard, "", ConfigUse::kHonoured, doc, "", min, max};
-}
-
 constexpr ConfigKey ShareOption(const char* name, ConfigType type, const char* standard, const char* doc,
                                 const char* values = "") {
   return {name, type, standard, "", ConfigUse::kHonoured, doc, values};
@@ -41,21 +37,11 @@ constexpr std::string_view kKafkaLetterPrefix = "dlq.";
 constexpr ClusterVersion kLetterWaitVersion = 5;
 constexpr ConfigKey kResetKey = ShareOption("share.auto.offset.reset", ConfigType::kString, "latest",
                                             "Where the group begins: latest, earliest or by_duration:PnDTnHnMnS.");
-constexpr ConfigKey kDeliveriesKey =
-    ShareNumber("share.delivery.count.limit", "5", 2, 100, "Deliveries after which a record is given up.");
-constexpr ConfigKey kIntervalKey =
-    ShareNumber(kShareHeartbeatInterval, "5000", 100, 30000, "Heartbeat interval of share consumers, in ms.");
 constexpr ConfigKey kIsolationKey =
     ShareOption("share.isolation.level", ConfigType::kString, "read_uncommitted",
                 "Whether records of open and aborted transactions are delivered.", "read_committed|read_uncommitted");
-constexpr ConfigKey kLocksKey = ShareNumber("share.partition.max.record.locks", "2000", 1, 10000,
-                                            "Records of a partition that are delivered and not yet done.");
-constexpr ConfigKey kLockKey = ShareNumber("share.record.lock.duration.ms", "30000", 1000, 3600000,
-                                           "Time to acknowledge or renew a record, in ms.");
 constexpr ConfigKey kRenewKey =
     ShareOption("share.renew.acknowledge.enable", ConfigType::kBoolean, "true", "Whether consumers may renew locks.");
-constexpr ConfigKey kTimeoutKey =
-    ShareNumber(kShareSessionTimeout, "45000", 500, 1800000, "Session timeout of share consumers, in ms.");
 // Each change of leader starts a pause again, so a longer one might never end.
 constexpr double kBackoffMsMax = 900000;
 constexpr ConfigKey kBackoffKey =
@@ -65,8 +51,6 @@ constexpr ConfigKey kBackoffMaxKey = ShareNumber("share.retry.backoff.max.ms", "
                                                  "Longest pause between two deliveries, in ms.");
 constexpr ConfigKey kDelayKey = ShareNumber("share.delivery.delay.ms", "0", 0, INT32_MAX,
                                             "Age that a record must reach before it is delivered, in ms.");
-constexpr ConfigKey kAssignmentKey = ShareNumber("share.assignment.interval.ms", "0", 0, INT32_MAX,
-                                                 "Least time between two assignments of the group's members, in ms.");
 constexpr ConfigKey kOrderingKey =
     ShareOption("share.ordering", ConfigType::kString, "none",
                 "With key, a record is delivered only when the earlier ones of its key are done.", "none|key");
@@ -79,17 +63,17 @@ constexpr ConfigKey kOffloadKey{"share.assignor.offload.enable",
 constexpr std::array kShareKeys = {kCopyKey,
                                    kDeadLetterKey,
                                    kResetKey,
-                                   kDeliveriesKey,
-                                   kIntervalKey,
+                                   kShareDeliveriesKey,
+                                   kShareIntervalKey,
                                    kIsolationKey,
-                                   kLocksKey,
-                                   kLockKey,
+                                   kShareLocksKey,
+                                   kShareLockKey,
                                    kRenewKey,
-                                   kTimeoutKey,
+                                   kShareTimeoutKey,
                                    ChronikOnly(kBackoffKey),
                                    ChronikOnly(kBackoffMaxKey),
                                    ChronikOnly(kDelayKey),
-                                   kAssignmentKey,
+                                   kShareAssignmentKey,
                                    kOffloadKey,
                                    ChronikOnly(kWaitKey),
                                    ChronikOnly(kOrderingKey)};
@@ -115,24 +99,24 @@ std::optional<std::chrono::milliseconds> ParseStartAge(std::string_view text) {
   return std::chrono::milliseconds(static_cast<int64_t>(std::min(seconds * 1000, 1e18)));
 }
 
-ShareSettings ParseShareSettings(const ConfigMap& configs) {
+ShareSettings ParseShareSettings(const ConfigMap& configs, const ConfigMap& static_configs) {
   const auto text = [&](const ConfigKey& key) {
     const auto found = std::ranges::find(configs, key.name, &ConfigMap::value_type::first);
-    return found != configs.end() ? std::string_view(found->second) : key.default_value;
+    return found != configs.end() ? std::string_view(found->second) : StaticDefault(static_configs, key);
   };
   const auto number = [&](const ConfigKey& key) {
     return ParseConfigInteger(text(key)).value_or(static_cast<int64_t>(key.max));
   };
   const std::string_view waits = TrimConfigValue(text(kWaitKey));
-  return {.heartbeat_interval = std::chrono::milliseconds(number(kIntervalKey)),
-          .session_timeout = std::chrono::milliseconds(number(kTimeoutKey)),
-          .assignment_interval = std::chrono::milliseconds(number(kAssignmentKey)),
-          .lock_duration = std::chrono::milliseconds(number(kLockKey)),
+  return {.heartbeat_interval = std::chrono::milliseconds(number(kShareIntervalKey)),
+          .session_timeout = std::chrono::milliseconds(number(kShareTimeoutKey)),
+          .assignment_interval = std::chrono::milliseconds(number(kShareAssignmentKey)),
+          .lock_duration = std::chrono::milliseconds(number(kShareLockKey)),
           .backoff = std::chrono::milliseconds(number(kBackoffKey)),
           .backoff_max = std::chrono::milliseconds(number(kBackoffMaxKey)),
           .delay = std::chrono::milliseconds(number(kDelayKey)),
-          .deliveries_max = number(kDeliveriesKey),
-          .locks_max = number(kLocksKey),
+          .deliveries_max = number(kShareDeliveriesKey),
+          .locks_max = number(kShareLocksKey),
           .start_age = ParseStartAge(text(kResetKey)),
           .read_committed = text(kIsolationKey) == "read_committed",
           .renewable = SameConfigValue(kRenewKey, text(kRenewKey), "true"),
@@ -150,7 +134,7 @@ std::span<const ConfigKey> ShareConfigKeys() { return kShareKeys; }
 bool IsShareConfig(std::string_view name) { return std::ranges::count(kShareKeys, name, &ConfigKey::name) != 0; }
 
 ClusterVersion VersionOfShareConfig(std::string_view name) {
-  if (name == kAssignmentKey.name || name == kOffloadKey.name) return kAssignorConfigsVersion;
+  if (name == kShareAssignmentKey.name || name == kOffloadKey.name) return kAssignorConfigsVersion;
   if (name == kWaitKey.name) return kLetterWaitVersion;
   if (name == kOrderingKey.name) return kKeyOrderVersion;
   const bool pauses = name == kBackoffKey.name || name == kBackoffMaxKey.name || name == kDelayKey.name;
@@ -170,9 +154,10 @@ Status CheckShareConfig(std::string_view name, std::string_view value, ClusterVe
   return {};
 }
 
-ShareSettings ShareSettingsOf(const MetadataImage& image, std::string_view group) {
+ShareSettings ShareSettingsOf(const MetadataImage& image, const ConfigMap& static_configs, std::string_view group) {
   const ConfigMap* const configs = image.clients().group_configs.Find(group);
-  ShareSettings settings = configs != nullptr ? ParseShareSettings(*configs) : ParseShareSettings({});
+  ShareSettings settings =
+      configs != nullptr ? ParseShareSettings(*configs, static_configs) : ParseShareSettings({}, static_configs);
   if (image.cluster_version() < kLetterWaitVersion) settings.waits_for_dead_letter_topic = true;
   return settings;
 }

@@ -8,13 +8,12 @@
 #include <string>
 #include <string_view>
 
+#include "features/queues/pure/share_defaults.h"
 #include "kernel/metadata/image.h"
 #include "kernel/metadata/topic_config.h"
 
 namespace chronik::metadata {
 
-inline constexpr const char* kShareHeartbeatInterval = "share.heartbeat.interval.ms";
-inline constexpr const char* kShareSessionTimeout = "share.session.timeout.ms";
 inline constexpr ClusterVersion kKeyOrderVersion = 5;  // older leaders would ignore share.ordering
 
 struct ShareSettings {
@@ -44,7 +43,7 @@ bool IsShareConfig(std::string_view name);
 ClusterVersion VersionOfShareConfig(std::string_view name);
 // The checks that go beyond the key's type and range.
 Status CheckShareConfig(std::string_view name, std::string_view value, ClusterVersion version);
-ShareSettings ShareSettingsOf(const MetadataImage& image, std::string_view group);
+ShareSettings ShareSettingsOf(const MetadataImage& image, const ConfigMap& static_configs, std::string_view group);
 bool TakesDeadLetters(const Topic& topic);
 
 }  // namespace chronik::metadata

@@ -17,7 +17,6 @@ constexpr Milliseconds kIntervalWhileStarting{100};
 constexpr Milliseconds kHeartbeatGrace{1000};
 // This applies until a member's first heartbeat to a new coordinator, unless the group has its own.
 constexpr Milliseconds kFirstSessionTimeout{45000};
-constexpr size_t kShareMembersMax = 1000;  // Kafka's group.share.max.size
 
 ConsumerGroupHeartbeatReply ShareRefusal(GroupError error, std::string why) {
   ConsumerGroupHeartbeatReply reply;
@@ -151,7 +150,7 @@ std::optional<ShareProtocol::BeatReply> ShareProtocol::Refusal(const ShareGroupH
   const ShareMemberValue after = Updated(before, request);
   if (!core_.takes_records && (request.epoch <= 0 || after != before))
     return ShareRefusal(kCoordinatorNotAvailable, "nothing can be written now");
-  if (!known && state.members.size() >= kShareMembersMax)
+  if (!known && state.members.size() >= core_.options.max_share_group_size)
     return ShareRefusal(kGroupMaxSizeReached,
                         "a share group has at most " + std::to_string(state.members.size()) + " members");
   const size_t bytes = state.bytes + BytesOf(request.member, after) - (known ? BytesOf(request.member, before) : 0);

@@ -44,7 +44,7 @@ std::vector<std::string> ItemsOf(const std::string& list) {
 }  // namespace
 
 GroupSettings SettingsOf(const metadata::MetadataImage& image, std::string_view group, const Options& defaults) {
-  GroupSettings settings{defaults};
+  GroupSettings settings = defaults;
   const metadata::ConfigMap* const configs = image.clients().group_configs.Find(group);
   if (configs == nullptr) return settings;
   for (const auto& [name, text] : *configs) {
@@ -61,36 +61,38 @@ GroupSettings SettingsOf(const metadata::MetadataImage& image, std::string_view 
   return settings;
 }
 
-GroupConfigKeys::GroupConfigKeys(const Options& options) {
+GroupConfigKeys::GroupConfigKeys(const Options& settings) {
   using enum ConfigType;
   using enum ConfigUse;
-  const GroupSettings settings{options};
+  std::string& tags = defaults_.emplace_back();
+  for (const std::string& tag : settings.rack_tags) tags += (tags.empty() ? "" : ",") + tag;
   const auto number = [this](int64_t value) -> std::string_view {
     return defaults_.emplace_back(std::to_string(value));
   };
   const auto ms = [&number](Duration time) { return number(time / milliseconds(1)); };
-  keys_ = {{kAcceptableRecoveryLag, kLong, number(settings.acceptable_recovery_lag), "", kHonoured,
-            "The lag of a task's state, in records, up to which members call it caught up.", "", 0},
-           {kAssignmentInterval, kInt, ms(settings.assignment_interval), "group.streams.assignment.interval.ms",
-            kHonoured, "Least time between two assignments of the group's tasks, in ms.", "", 0, kLongestMs},
-           {"streams.assignor.name", kString, kAssignorName, "", kHonoured, "The assignor of tasks.", kAssignorName},
-           {"streams.assignor.offload.enable", kBoolean, "true", "", kNoEffect,
-            "The assignor always runs on the coordinator's thread."},
-           {kHeartbeatInterval, kInt, ms(settings.heartbeat_interval), "group.streams.heartbeat.interval.ms", kHonoured,
-            "Heartbeat interval of the group's stream threads, in ms.", "", 10, kLongestHeartbeatMs},
-           {kInitialRebalanceDelay, kInt, ms(settings.initial_rebalance_delay),
-            "group.streams.initial.rebalance.delay.ms", kHonoured,
-            "How long an empty group waits for more members before its first assignment, in ms.", "", 0, kLongestMs},
-           {kStandbyReplicas, kInt, number(settings.standby_replicas), "group.streams.num.standby.replicas", kHonoured,
-            "How many other instances keep a copy of each task's state.", "", 0, 100},
-           {"streams.num.warmup.replicas", kInt, "2", "", kNoEffect,
-            "As in Kafka 4.4, the assignor makes no warm-up tasks.", "", 0},
-           {kRackTags, kList, "", "", kHonoured,
-            "The client tags in which the instances with copies of a task should differ."},
-           {kSessionTimeout, kInt, ms(settings.session_timeout), "group.streams.session.timeout.ms", kHonoured,
-            "Session timeout of the group's stream threads, in ms.", "", 100, kLongestMs},
-           {kTaskOffsetInterval, kInt, ms(settings.task_offset_interval), "", kHonoured,
-            "How often members report the offsets of their state, in ms.", "", 1}};
+  keys_ = {
+      {kAcceptableRecoveryLag, kLong, number(settings.acceptable_recovery_lag), "group.streams.acceptable.recovery.lag",
+       kHonoured, "The lag of a task's state, in records, up to which members call it caught up.", "", 0},
+      {kAssignmentInterval, kInt, ms(settings.assignment_interval), "group.streams.assignment.interval.ms", kHonoured,
+       "Least time between two assignments of the group's tasks, in ms.", "", 0, kLongestMs},
+      {"streams.assignor.name", kString, kAssignorName, "", kHonoured, "The assignor of tasks.", kAssignorName},
+      {"streams.assignor.offload.enable", kBoolean, "true", "", kNoEffect,
+       "The assignor always runs on the coordinator's thread."},
+      {kHeartbeatInterval, kInt, ms(settings.heartbeat_interval), "group.streams.heartbeat.interval.ms", kHonoured,
+       "Heartbeat interval of the group's stream threads, in ms.", "", 10, kLongestHeartbeatMs},
+      {kInitialRebalanceDelay, kInt, ms(settings.initial_rebalance_delay), "group.streams.initial.rebalance.delay.ms",
+       kHonoured, "How long an empty group waits for more members before its first assignment, in ms.", "", 0,
+       kLongestMs},
+      {kStandbyReplicas, kInt, number(settings.standby_replicas), "group.streams.num.standby.replicas", kHonoured,
+       "How many other instances keep a copy of each task's state.", "", 0, 100},
+      {"streams.num.warmup.replicas", kInt, "2", "", kNoEffect, "As in Kafka 4.4, the assignor makes no warm-up tasks.",
+       "", 0},
+      {kRackTags, kList, tags, "group.streams.rack.aware.assignment.tags", kHonoured,
+       "The client tags in which the instances with copies of a task should differ."},
+      {kSessionTimeout, kInt, ms(settings.session_timeout), "group.streams.session.timeout.ms", kHonoured,
+       "Session timeout of the group's stream threads, in ms.", "", 100, kLongestMs},
+      {kTaskOffsetInterval, kInt, ms(settings.task_offset_interval), "group.streams.task.offset.interval.ms", kHonoured,
+       "How often members report the offsets of their state, in ms.", "", 1}};
 }
 
 metadata::GroupConfigs GroupConfigKeys::Row() const {

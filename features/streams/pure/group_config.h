@@ -16,18 +16,14 @@ namespace chronik::streams {
 inline constexpr metadata::ClusterVersion kStreamsVersion = 5;  // older nodes would drop the records of these groups
 inline constexpr const char* kAssignorName = "sticky";
 
-struct GroupSettings : Options {
-  Duration task_offset_interval = std::chrono::minutes(1);
-  int64_t acceptable_recovery_lag = 10000;
-  std::vector<std::string> rack_tags = {};
-};
+using GroupSettings = Options;
 
 GroupSettings SettingsOf(const metadata::MetadataImage& image, std::string_view group, const Options& defaults);
 
 // The keys, with the defaults of this node.
 class GroupConfigKeys {
  public:
-  explicit GroupConfigKeys(const Options& options);
+  explicit GroupConfigKeys(const Options& settings);
   GroupConfigKeys(const GroupConfigKeys&) = delete;
   GroupConfigKeys& operator=(const GroupConfigKeys&) = delete;
 

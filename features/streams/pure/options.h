@@ -4,6 +4,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <string>
+#include <vector>
 
 #include "kernel/base/clock.h"
 
@@ -16,6 +18,9 @@ struct Options {
   Duration assignment_interval = std::chrono::seconds(1);
   int32_t standby_replicas = 0;
   int32_t max_group_size = 10000;
+  Duration task_offset_interval = std::chrono::minutes(1);
+  int64_t acceptable_recovery_lag = 10000;
+  std::vector<std::string> rack_tags = {};
 };
 
 }  // namespace chronik::streams
