@@ -8,6 +8,7 @@
 
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/datacenters.h"
+#include "kernel/metadata/default_policy.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/link.h"
 #include "kernel/metadata/retention_guard.h"
@@ -61,12 +62,14 @@ Result<metadata::KeptTopicPtr> FindSource(const metadata::MetadataImage& image, 
   return metadata::AsRestoreSource(*topic);
 }
 
-Result<metadata::TopicPtr> FindDeletable(const metadata::MetadataImage& image, const std::string& name) {
+Result<metadata::TopicPtr> FindDeletable(const metadata::MetadataImage& image, const model::Settings& settings,
+                                         const std::string& name) {
   const metadata::TopicPtr topic = image.FindTopic(name);
   if (!topic) return Error{ErrorCode::kUnknownTopic, "there is no topic '" + name + "'"};
   if (metadata::IsInternalTopic(name))
     return Error{ErrorCode::kInvalidTopicName, "'" + name + "' is an internal topic"};
-  if (!metadata::MayDeleteTopics(image)) return Error{ErrorCode::kPolicyViolation, "delete.topic.enable is false"};
+  if (!metadata::MayDeleteTopics(image, settings.static_configs))
+    return Error{ErrorCode::kPolicyViolation, "delete.topic.enable is false"};
   return topic;
 }
 
@@ -150,8 +153,8 @@ Offset StartOf(const metadata::ConfigMap& configs, size_t partition) {
   return Offset(found != configs.end() ? metadata::ParseConfigInteger(found->second).value_or(-1) : 0);
 }
 
-Result<model::NewTopic> PlanRestore(const metadata::MetadataImage& image, const metadata::KeptTopic& kept,
-                                    const RestoreRequest& request) {
+Result<model::NewTopic> PlanRestore(const metadata::MetadataImage& image, const model::Settings& settings,
+                                    const metadata::KeptTopic& kept, const RestoreRequest& request) {
   metadata::ConfigMap configs = request.configs;
   metadata::ConfigMap hidden =
       metadata::ConfigsOf({metadata::kRestoreLink, kept.id.ToString(), metadata::LinkPhase::kCopying});
@@ -177,6 +180,10 @@ Result<model::NewTopic> PlanRestore(const metadata::MetadataImage& image, const 
         name.ends_with(".throttled.replicas") || (name == metadata::kHomeDatacenterConfig && !image.stretched());
     if (metadata::FindTopicConfig(name) != nullptr && !of_former_place) configs.emplace(name, value);
   }
+  // The default may have changed since the records were written.
+  const std::string* const policy = metadata::CleanupPolicyOf(kept.configs);
+  if (policy != nullptr || settings.static_configs.contains(metadata::kBrokerCleanupPolicy))
+    configs.emplace(metadata::kCleanupPolicy, policy != nullptr ? *policy : "delete");
   const auto replicas = static_cast<int16_t>(std::min<size_t>(kept.replicas, image.broker_count()));
   return model::NewTopic{as,
                          static_cast<int32_t>(kept.partitions.size()),

@@ -17,7 +17,8 @@ Result<metadata::KeptTopicPtr> FindKept(const metadata::MetadataImage& image, co
 Result<metadata::KeptTopicPtr> FindSource(const metadata::MetadataImage& image, const RestoreRequest& request);
 
 // Applies the checks of DeleteTopics.
-Result<metadata::TopicPtr> FindDeletable(const metadata::MetadataImage& image, const std::string& name);
+Result<metadata::TopicPtr> FindDeletable(const metadata::MetadataImage& image, const model::Settings& settings,
+                                         const std::string& name);
 // Refuses a deletion that may lose records permanently, or leave a transaction undecided.
 Status CheckArchived(const metadata::Topic& topic, const Reports& reports);
 // A transaction that outlived the deletion could commit in other topics, and without its records in the restored one.
@@ -35,8 +36,8 @@ std::vector<Unarchived> FindUnarchived(const metadata::MetadataImage& image, con
 // Among the configs of a request, "restore.start.<partition>" leaves out the records before an offset.
 Offset StartOf(const metadata::ConfigMap& configs, size_t partition);
 
-Result<model::NewTopic> PlanRestore(const metadata::MetadataImage& image, const metadata::KeptTopic& kept,
-                                    const RestoreRequest& request);
+Result<model::NewTopic> PlanRestore(const metadata::MetadataImage& image, const model::Settings& settings,
+                                    const metadata::KeptTopic& kept, const RestoreRequest& request);
 
 // A restore has room if the rest of it fits on the disks of all replicas.
 RestoreProgress JudgeRestore(const metadata::Topic& topic, const metadata::KeptTopic& source, const Reports& reports,

@@ -50,7 +50,7 @@ Service::Deletion Service::NewDeletion(const TopicId& topic, Duration timeout,
 void Service::DeleteAcceptingLoss(std::string name, std::string principal, Callback<Status> done) {
   WithCurrentImage([this, name = std::move(name), principal = std::move(principal),
                     done = std::move(done)](const Result<metadata::ImagePtr>& image) mutable {
-    const auto topic = image.ok() ? FindDeletable(**image, name) : image.error();
+    const auto topic = image.ok() ? FindDeletable(**image, context_.settings, name) : image.error();
     if (!topic.ok()) return done(topic.error());
     const Status allowed = context_.topic_rules.Check(**image, principal, topic->get(), std::nullopt);
     if (!allowed.ok()) return done(allowed);
@@ -197,7 +197,7 @@ void Service::Restore(RestoreRequest request, Callback<Result<metadata::KeptTopi
     if (!kept.ok()) return done(kept);
     if (request.deleted_records && context_.settings.archive.keep_deleted == Duration(0))
       return done(Error{ErrorCode::kInvalidArgument, "no deleted records are kept, because archive.keep_deleted is 0"});
-    const auto planned = PlanRestore(**image, **kept, request);
+    const auto planned = PlanRestore(**image, context_.settings, **kept, request);
     if (!planned.ok()) return done(planned.error());
     const model::NewTopic& topic = *planned;
     if (metadata::IsInternalTopic(topic.name))

@@ -120,7 +120,7 @@ void Supervisor::OnCatalog(const Catalog& catalog, const Reports& reports) {
   if (!current || !current->copies()) return EndRound({});
   const controller::Context& context = controller_.context();
   Plan plan = planner_.OnCatalog({*current, *context.state().image, catalog, reports, DefaultsOf(context),
-                                  context.executor.Now(), group_configs_});
+                                  context.executor.Now(), group_configs_, context.settings.static_configs});
   stuck_topics_ = plan.stuck;
   hurries_ = !plan.arriving.empty() || !plan.partitions.empty();
   // During a forced recovery, a new partition would be founded on nodes that never come back.

@@ -122,7 +122,8 @@ struct ConfigChanges {
     if (type == kLoggerResource) return ChangeLogLevels(call, change, validate_only);
     if (type == kGroupResource) {
       auto command = planner::PlanGroupConfigs(*call.broker.cluster.image(), call.services.rows().group_configs,
-                                               change.topic, change.changes, change.replace);
+                                               call.broker.cluster.settings().static_configs, change.topic,
+                                               change.changes, change.replace);
       if (!command.ok() || validate_only) return StatusOf(command);
       groups.changes.emplace_back(*std::move(command));
       groups.places.push_back(place);

@@ -9,6 +9,7 @@
 #include <utility>
 #include "kernel/api/features.h"
 #include "kernel/api/table.h"
+#include "kernel/metadata/cluster_id.h"
 #include "kernel/metadata/image.h"
 #include "kernel/protocol/errors.h"
 
@@ -56,8 +57,10 @@ void HandleApiVersions(CallPtr call) {
   call->session.software_version = request.client_software_version.substr(0, UINT8_MAX);
   // The address now belongs to another broker than the client's metadata says (KIP-1242).
   const broker::ClusterView& cluster = call->broker.cluster;
-  if (request.cluster_id && (request.cluster_id != cluster.image()->cluster_id() ||
-                             std::cmp_not_equal(request.node_id, cluster.settings().node_id.value))) {
+  const std::string id =
+      metadata::ClusterIdForClient(cluster.image()->cluster_id(), call->header.client_id.value_or(""));
+  if (request.cluster_id &&
+      (request.cluster_id != id || std::cmp_not_equal(request.node_id, cluster.settings().node_id.value))) {
     response.error_code = protocol::ToInt16(protocol::KafkaError::kRebootstrapRequired);
     return call->Reply(response);
   }

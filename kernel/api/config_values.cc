@@ -2,40 +2,27 @@
 #include "kernel/api/config_values.h"
 
 #include <algorithm>
-#include <chrono>
 
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/datacenters.h"
+#include "kernel/metadata/default_policy.h"
 #include "kernel/metadata/retention_guard.h"
 #include "kernel/metadata/topic_name.h"
 
 namespace chronik::api {
 namespace {
 
-template <class Unit = std::chrono::milliseconds>
-std::string TextIn(Duration duration) {
-  return std::to_string(std::chrono::duration_cast<Unit>(duration).count());
-}
-
-std::optional<std::string> CoordinatorSettingOf(const model::Settings& settings, std::string_view name) {
-  const groups::Options& groups = settings.groups;
-  if (name == "group.consumer.heartbeat.interval.ms") return TextIn(groups.consumer_heartbeat_interval);
-  if (name == "group.consumer.session.timeout.ms") return TextIn(groups.consumer_session_timeout);
+std::optional<std::string> CoordinatorSettingOf(const groups::Options& groups, std::string_view name) {
   if (name == "group.coordinator.rebalance.protocols")
     return std::string("classic") + (groups.consumer_protocol ? ",consumer" : "") +
            (groups.streams_protocol ? ",streams" : "");
-  if (name == "group.initial.rebalance.delay.ms") return TextIn(groups.initial_rebalance_delay);
-  if (name == "group.max.session.timeout.ms") return TextIn(groups.max_session_timeout);
   if (name == "group.max.size") return std::to_string(groups.max_group_size);
-  if (name == "group.min.session.timeout.ms") return TextIn(groups.min_session_timeout);
-  if (name == "offset.metadata.max.bytes") return std::to_string(groups.max_offset_metadata_bytes);
-  if (name == "offsets.retention.minutes") return TextIn<std::chrono::minutes>(groups.offsets_retention);
-  if (name == "offsets.topic.num.partitions") return std::to_string(settings.offsets_topic_partitions);
-  if (name == "producer.id.expiration.ms") return TextIn(settings.producer_id_expiration);
-  if (name == "transaction.max.timeout.ms") return TextIn(settings.transactions.max_timeout);
-  if (name == "transaction.state.log.num.partitions") return std::to_string(settings.transactions_topic_partitions);
-  if (name == "transactional.id.expiration.ms") return TextIn(settings.transactions.id_expiration);
   return std::nullopt;
+}
+
+std::optional<std::string> StaticConfigOf(const model::Settings& settings, std::string_view name) {
+  const auto found = settings.static_configs.find(std::string(name));
+  return found != settings.static_configs.end() ? std::optional(found->second) : std::nullopt;
 }
 
 std::string AdvertisedListeners(const model::Settings& settings) {
@@ -49,19 +36,17 @@ std::string AdvertisedListeners(const model::Settings& settings) {
   return list;
 }
 
-// nullopt: nothing here can be set, so Kafka's default is what it is.
+// The value in effect, which may have been adjusted or have a default of chronik's own. nullopt: it is as written, or
+// else Kafka's default.
 std::optional<std::string> SettingOf(const model::Settings& settings, std::string_view name) {
   if (const auto shown = settings.shown.find(name); shown != settings.shown.end()) return shown->second;
-  if (name == "log.cleaner.backoff.ms") return TextIn(settings.cleaner_backoff);
   if (name == "auto.create.topics.enable") return settings.auto_create_topics ? "true" : "false";
   if (name == "advertised.listeners") return AdvertisedListeners(settings);
   // ksqlDB makes its own checks only if this is set.
   if (name == "authorizer.class.name") return settings.authorization ? "chronik.security.Authorizer" : "";
-  if (name == "connections.max.idle.ms") return TextIn(settings.connections_max_idle);
   if (name == "fetch.max.bytes") return std::to_string(settings.fetch_max_bytes);
   if (name == "listeners") return settings.listener;
   if (name == "log.dirs" && !settings.shown.contains(name)) return settings.log_dir;
-  if (name == "log.retention.check.interval.ms") return TextIn(settings.retention_check_interval);
   if (name == "log.retention.hours") {
     constexpr int64_t kMsPerHour = 3'600'000;
     return std::to_string(settings.retention_ms < 0 ? -1
@@ -77,7 +62,7 @@ std::optional<std::string> SettingOf(const model::Settings& settings, std::strin
   if (name == "num.partitions") return std::to_string(settings.default_partitions);
   if (name == "replica.lag.time.max.ms") return std::to_string(settings.replica_lag_max.count());
   if (name == "socket.request.max.bytes") return std::to_string(settings.request_max_bytes);
-  return CoordinatorSettingOf(settings, name);
+  return CoordinatorSettingOf(settings.groups, name);
 }
 
 }  // namespace
@@ -91,7 +76,8 @@ ConfigValues BrokerConfigValues(const model::Settings& settings, const metadata:
     const ConfigSource source = owner == NodeId{} ? ConfigSource::kDynamicDefault : ConfigSource::kDynamicBroker;
     values.insert(values.begin(), {key.name, configs.at(name), source});
   }
-  const std::optional<std::string> setting = SettingOf(settings, key.name);
+  const std::optional<std::string> setting =
+      SettingOf(settings, key.name).or_else([&] { return StaticConfigOf(settings, key.name); });
   if (setting && *setting != key.default_value) values.push_back({key.name, *setting, ConfigSource::kStaticBroker});
   values.push_back({key.name, std::string(key.default_value), ConfigSource::kDefault});
   return values;
@@ -107,10 +93,16 @@ ConfigValues TopicConfigValues(const model::Settings& settings, const metadata::
                                const metadata::Topic& topic, const metadata::ConfigKey& key) {
   ConfigValues values = {{"", std::string(key.default_value), ConfigSource::kDefault}};
   if (const metadata::ConfigKey* const synonym = metadata::FindBrokerConfig(key.broker_name)) {
-    // Dynamic defaults do not apply to internal topics.
+    // Dynamic defaults and [topic_defaults] do not apply to internal topics.
     const bool internal = metadata::IsInternalTopic(topic.name);
     values =
         BrokerConfigValues(settings, internal ? *metadata::MetadataImage::Empty() : image, settings.node_id, *synonym);
+    if (key.name == metadata::kCleanupPolicy || (internal && !SettingOf(settings, synonym->name)))
+      values.erase(values.begin(), values.end() - 1);
+  }
+  if (key.name == metadata::kCleanupPolicy && topic.configs.contains(metadata::kDefaultPolicyConfig)) {
+    values.insert(values.begin(),
+                  {key.broker_name, topic.configs.at(metadata::kDefaultPolicyConfig), ConfigSource::kStaticBroker});
   }
   if (const auto set = topic.configs.find(std::string(key.name)); set != topic.configs.end()) {
     values.insert(values.begin(), {key.name, set->second, ConfigSource::kTopic});
@@ -124,9 +116,11 @@ ConfigValues TopicConfigValues(const model::Settings& settings, const metadata::
   return values;
 }
 
-ConfigValues GroupConfigValues(const metadata::MetadataImage& image, const std::string& group,
-                               const metadata::ConfigKey& key) {
+ConfigValues GroupConfigValues(const model::Settings& settings, const metadata::MetadataImage& image,
+                               const std::string& group, const metadata::ConfigKey& key) {
   ConfigValues values = {{key.broker_name, std::string(key.default_value), ConfigSource::kDefault}};
+  if (const std::optional<std::string> written = StaticConfigOf(settings, key.broker_name))
+    values.insert(values.begin(), {key.broker_name, *written, ConfigSource::kStaticBroker});
   const metadata::ConfigMap* const configs = image.clients().group_configs.Find(group);
   if (configs != nullptr && configs->contains(std::string(key.name)))
     values.insert(values.begin(), {key.name, configs->at(std::string(key.name)), ConfigSource::kGroup});

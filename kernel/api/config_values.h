@@ -63,7 +63,7 @@ ConfigValues BrokerConfigValues(const model::Settings& settings, const metadata:
 bool IsShown(const metadata::MetadataImage& image, const metadata::Topic& topic, const metadata::ConfigKey& topic_key);
 ConfigValues TopicConfigValues(const model::Settings& settings, const metadata::MetadataImage& image,
                                const metadata::Topic& topic, const metadata::ConfigKey& key);
-ConfigValues GroupConfigValues(const metadata::MetadataImage& image, const std::string& group,
-                               const metadata::ConfigKey& key);
+ConfigValues GroupConfigValues(const model::Settings& settings, const metadata::MetadataImage& image,
+                               const std::string& group, const metadata::ConfigKey& key);
 
 }  // namespace chronik::api

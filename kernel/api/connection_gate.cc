@@ -3,18 +3,29 @@
 
 #include <utility>
 
+#include "kernel/metadata/config_value.h"
 #include "kernel/metadata/dynamic_config.h"
 
 namespace chronik::api {
+namespace {
 
-Result<std::shared_ptr<void>> ConnectionGate::TakePlace(const metadata::MetadataImage& image, NodeId self,
-                                                        const std::string& address) {
+int64_t LimitOf(const metadata::MetadataImage& image, const model::Settings& settings, const char* name) {
+  if (const std::optional<int64_t> dynamic = metadata::DynamicInteger(image, settings.node_id, name)) return *dynamic;
+  const auto written = settings.static_configs.find(name);
+  if (written == settings.static_configs.end()) return INT64_MAX;
+  return metadata::ParseConfigInteger(written->second).value_or(INT64_MAX);
+}
+
+}  // namespace
+
+Result<std::shared_ptr<void>> ConnectionGate::TakePlace(const metadata::MetadataImage& image,
+                                                        const model::Settings& settings, const std::string& address) {
   const std::scoped_lock lock(counts_->mutex);
   const auto known = counts_->by_address.find(address);
   const int64_t from_there = known != counts_->by_address.end() ? known->second : 0;
   for (const auto& [limit, count] :
        {std::pair(metadata::kMaxConnections, counts_->total), std::pair(metadata::kMaxConnectionsPerIp, from_there)}) {
-    if (count < metadata::DynamicInteger(image, self, limit).value_or(INT64_MAX)) continue;
+    if (count < LimitOf(image, settings, limit)) continue;
     return Error{ErrorCode::kThrottled, "there are " + std::to_string(count) + " connections already (" + limit + ")"};
   }
   ++counts_->total;
@@ -26,9 +37,10 @@ Result<std::shared_ptr<void>> ConnectionGate::TakePlace(const metadata::Metadata
   });
 }
 
-Result<Admission> ConnectionGate::Admit(const metadata::MetadataImage& image, NodeId self, const std::string& address,
-                                        Instant now, const std::vector<std::string>& hosts) {
-  Result<std::shared_ptr<void>> place = TakePlace(image, self, address);
+Result<Admission> ConnectionGate::Admit(const metadata::MetadataImage& image, const model::Settings& settings,
+                                        const std::string& address, Instant now,
+                                        const std::vector<std::string>& hosts) {
+  Result<std::shared_ptr<void>> place = TakePlace(image, settings, address);
   if (!place.ok()) return place.error();
   const std::optional<security::Quota> quota = security::QuotaOfAddress(image.clients(), address, hosts);
   const Duration delay = quota ? rates_.Charge(*quota, 1, now) : Duration(0);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Admits new connections by the limits in the metadata: max.connections, max.connections.per.ip and
+// Admits new connections by these limits: max.connections, max.connections.per.ip and
 // connection_creation_rate. All shards share it.
 #pragma once
 
@@ -12,6 +12,7 @@
 #include "kernel/api/quota_tracker.h"
 #include "kernel/base/result.h"
 #include "kernel/metadata/image.h"
+#include "kernel/model/settings.h"
 
 namespace chronik::api {
 
@@ -26,8 +27,8 @@ class ConnectionGate {
   static constexpr std::chrono::seconds kLongestDelay{1};
 
   // `hosts` are names of the address. kThrottled names the limit.
-  Result<Admission> Admit(const metadata::MetadataImage& image, NodeId self, const std::string& address, Instant now,
-                          const std::vector<std::string>& hosts = {});
+  Result<Admission> Admit(const metadata::MetadataImage& image, const model::Settings& settings,
+                          const std::string& address, Instant now, const std::vector<std::string>& hosts = {});
 
  private:
   // Connections may outlast the gate.
@@ -37,7 +38,7 @@ class ConnectionGate {
     int64_t total = 0;
   };
 
-  Result<std::shared_ptr<void>> TakePlace(const metadata::MetadataImage& image, NodeId self,
+  Result<std::shared_ptr<void>> TakePlace(const metadata::MetadataImage& image, const model::Settings& settings,
                                           const std::string& address);
 
   const std::shared_ptr<Counts> counts_ = std::make_shared<Counts>();

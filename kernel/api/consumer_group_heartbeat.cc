@@ -45,6 +45,8 @@ groups::ConsumerGroupHeartbeat ToBeat(const Call& call, ConsumerGroupHeartbeatRe
   const metadata::ImagePtr image = call.broker.cluster.image();
   if (const auto ms = metadata::GroupConfigInteger(*image, beat.group, metadata::kGroupHeartbeatInterval))
     beat.heartbeat_interval = groups::Milliseconds(*ms);
+  beat.assignment_interval =
+      std::chrono::ceil<groups::Milliseconds>(call.broker.cluster.settings().groups.consumer_assignment_interval);
   if (const auto ms = metadata::GroupConfigInteger(*image, beat.group, metadata::kGroupAssignmentInterval))
     beat.assignment_interval = groups::Milliseconds(*ms);
   if (call.access.enforced()) beat.filter = DescribableTopics(call, image);

@@ -10,6 +10,7 @@
 #include "kernel/api/config_values.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/table.h"
+#include "kernel/metadata/default_policy.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
 
@@ -52,6 +53,8 @@ void AddConfigs(const Call& call, const CreateTopicsRequest::CreatableTopic& ask
   metadata::Topic topic;
   topic.partitions.emplace_back().replicas.resize(static_cast<size_t>(out.replication_factor));
   for (const auto& config : asked.configs) topic.configs[config.name] = config.value.value_or("");
+  static_cast<void>(metadata::AddDefaultPolicy(asked.name, call.broker.cluster.settings().static_configs,
+                                               image->cluster_version(), topic.configs));
   out.configs.emplace();
   for (const metadata::ConfigKey& key : metadata::TopicConfigKeys()) {
     if (!IsShown(*image, topic, key)) continue;

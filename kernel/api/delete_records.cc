@@ -8,6 +8,7 @@
 #include "kernel/api/errors.h"
 #include "kernel/api/lookup.h"
 #include "kernel/api/table.h"
+#include "kernel/metadata/default_policy.h"
 #include "kernel/metadata/deletion_guard.h"
 
 namespace chronik::api {
@@ -22,8 +23,8 @@ Result<metadata::TopicPtr> RemovesOld(Result<metadata::TopicPtr> found) {
   CHRONIK_RETURN_IF_ERROR(metadata::CheckUnprotected(**found));
   if (IsReadOnly(metadata::SettingsOf((*found)->configs).link))
     return Error{ErrorCode::kPolicyViolation, "topic '" + (*found)->name + "' is a read-only copy"};
-  const auto policy = (*found)->configs.find("cleanup.policy");
-  if (policy == (*found)->configs.end() || policy->second.find("delete") != std::string::npos) return found;
+  const std::string* const policy = metadata::CleanupPolicyOf((*found)->configs);
+  if (policy == nullptr || policy->contains("delete")) return found;
   return Error{ErrorCode::kPolicyViolation, "cleanup.policy of '" + (*found)->name + "' is not delete"};
 }
 

@@ -52,7 +52,7 @@ void Delete(CallPtr call, protocol::DeleteTopicsRequest request, const Status& k
     out.name = topic.name;
     out.topic_id = topic.topic_id;
     if (times[key_of(topic)] == 1 && !MayDelete(*call, *image, out)) continue;
-    if (!metadata::MayDeleteTopics(*image)) {
+    if (!metadata::MayDeleteTopics(*image, call->broker.cluster.settings().static_configs)) {
       using enum protocol::KafkaError;
       out.error_code = ToInt16(call->version() >= kFirstWithDisabledError ? kTopicDeletionDisabled : kInvalidRequest);
       out.error_message = "delete.topic.enable is false";

@@ -7,6 +7,7 @@
 #include "kernel/api/endpoints.h"
 #include "kernel/api/errors.h"
 #include "kernel/api/table.h"
+#include "kernel/metadata/cluster_id.h"
 
 namespace chronik::api {
 
@@ -25,7 +26,7 @@ void HandleDescribeCluster(CallPtr call) {
     return call->Reply(response);
   }
   const metadata::ImagePtr image = call->broker.cluster.image();
-  response.cluster_id = image->cluster_id();
+  response.cluster_id = metadata::ClusterIdForClient(image->cluster_id(), call->header.client_id.value_or(""));
   response.controller_id = static_cast<int32_t>(call->broker.cluster.settings().node_id.value);
   if (request.include_cluster_authorized_operations)
     response.cluster_authorized_operations = call->access.Operations(ResourceType::kCluster);

@@ -93,7 +93,8 @@ struct ConfigDescriber {
   Status OfGroup() const {
     if (resource.resource_name.empty()) return Error{ErrorCode::kInvalidArgument, "a group has a name"};
     for (const metadata::GroupConfigs& type : rows.group_configs) {
-      for (const metadata::ConfigKey& key : type.keys) Add(key, GroupConfigValues(image, resource.resource_name, key));
+      for (const metadata::ConfigKey& key : type.keys)
+        Add(key, GroupConfigValues(settings, image, resource.resource_name, key));
     }
     return {};
   }
@@ -137,7 +138,21 @@ struct ConfigDescriber {
       }
       if (!values.empty() && metadata::FindBrokerConfig(key.name) == nullptr) Add(key, values);
     }
+    if (node != NodeId{}) AddOtherStaticConfigs();
     return {};
+  }
+
+  // No table has their types, so those are unknown to the client.
+  void AddOtherStaticConfigs() const {
+    for (const auto& [name, value] : settings.static_configs) {
+      if (!IsAskedFor(name) || std::ranges::any_of(out.configs, [&](const auto& one) { return one.name == name; }))
+        continue;
+      auto& config = out.configs.emplace_back();
+      config.name = name;
+      config.value = value;
+      config.read_only = true;
+      config.config_source = static_cast<int8_t>(ConfigSource::kStaticBroker);
+    }
   }
 
   Status OfLogger() const {

@@ -12,6 +12,7 @@
 #include "kernel/api/partition_answer.h"
 #include "kernel/api/table.h"
 #include "kernel/metadata/all_topics.h"
+#include "kernel/metadata/cluster_id.h"
 #include "kernel/metadata/link_claims.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/metadata/topic_restore.h"
@@ -127,7 +128,7 @@ class MetadataScan final : public CallScan {
       AddBrokers(call(), *call().broker.cluster.image(), response_);
       DropRepeated(response_.brokers, [](const auto& broker) { return broker.node_id; });
     }
-    response_.cluster_id = image_->cluster_id();
+    response_.cluster_id = metadata::ClusterIdForClient(image_->cluster_id(), call().header.client_id.value_or(""));
     response_.controller_id = static_cast<int32_t>(call().broker.cluster.settings().node_id.value);
     if (request_.include_cluster_authorized_operations)
       response_.cluster_authorized_operations = call().access.Operations(ResourceType::kCluster);

@@ -27,7 +27,7 @@ std::string MakeNonce(const Services& services) {
 KafkaError BeginExchange(Call& call, const std::string& name) {
   const SecurityServices& security = call.services.security();
   const std::optional<security::Mechanism> mechanism = security::MechanismNamed(name);
-  if (!mechanism || std::ranges::count(security.mechanisms, *mechanism) == 0) {
+  if (!mechanism || std::ranges::count(security.MechanismsOf(call.session.listener()), *mechanism) == 0) {
     (void)call.session.Fail(security::Refusal("the SASL mechanism '" + name + "' is not enabled"));
     return KafkaError::kUnsupportedSaslMechanism;
   }
@@ -59,6 +59,14 @@ void SendFailure(Call& call, bool bare, const Error& error) {
   call.Reply(response);
 }
 
+security::Credentials WithListenersUser(const SecurityServices& security, security::Credentials credentials) {
+  const auto own = security.listeners.find(credentials.listener);
+  if (credentials.mechanism != security::Mechanism::kPlain || own == security.listeners.end()) return credentials;
+  if (const auto user = own->second.plain_users.find(credentials.user); user != own->second.plain_users.end())
+    credentials.stored = user->second;
+  return credentials;
+}
+
 void TakeStep(CallPtr call, bool bare, Session::Step step) {
   // With old metadata, a refusal may be as wrong as a success. The principal of a token is known only after a success.
   const bool decides =
@@ -71,7 +79,9 @@ void TakeStep(CallPtr call, bool bare, Session::Step step) {
   if (const auto* error = std::get_if<Error>(&step)) return SendFailure(*call, bare, *error);
   security::CredentialChecker& checker = *call->services.security().checker;
   const ShardId shard = call->shard;
-  checker.Check(std::get<security::Credentials>(std::move(step)), shard,
+  security::Credentials credentials =
+      WithListenersUser(call->services.security(), std::get<security::Credentials>(std::move(step)));
+  checker.Check(std::move(credentials), shard,
                 [call = std::move(call), bare](const Result<security::Identity>& identity) mutable {
                   Session::Step next = call->session.OnChecked(identity, call->services.Now(call->shard));
                   TakeStep(std::move(call), bare, std::move(next));
@@ -99,7 +109,7 @@ void HandleSaslHandshake(CallPtr call) {
     return call->Reply(response);
   }
   response.error_code = protocol::ToInt16(BeginExchange(*call, request.mechanism));
-  for (const security::Mechanism mechanism : call->services.security().mechanisms)
+  for (const security::Mechanism mechanism : call->services.security().MechanismsOf(call->session.listener()))
     response.mechanisms.emplace_back(security::MechanismName(mechanism));
   call->Reply(response);
 }

@@ -8,6 +8,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -27,8 +28,19 @@ namespace chronik::api {
 
 class Call;
 
+// What one SASL listener has of its own.
+struct ListenerLogins {
+  std::vector<security::Mechanism> mechanisms;
+  std::map<std::string, metadata::ClientState::Credentials> plain_users;  // they outrank the cluster's
+};
+
 // The objects outlive all requests.
 struct SecurityServices {
+  const std::vector<security::Mechanism>& MechanismsOf(const std::string& listener) const {
+    const auto own = listeners.find(listener);
+    return own != listeners.end() ? own->second.mechanisms : mechanisms;
+  }
+
   const security::Authorizer* authorizer = nullptr;       // null: everything is allowed
   security::AuditSink* audit = nullptr;                   // may be null
   security::CredentialChecker* checker = nullptr;         // needed for PLAIN and OAUTHBEARER
@@ -37,6 +49,7 @@ struct SecurityServices {
   std::function<void(std::unique_ptr<Call>)> admin = {};  // serves ChronikAdmin; may be empty
   QuotaHosts* hosts = nullptr;                            // null: no host name has an address
   const std::vector<Instant>* lease_ends = nullptr;       // by shard; null: the users and ACLs are always current
+  std::map<std::string, ListenerLogins> listeners = {};   // by name
 };
 
 class Services {
@@ -85,7 +98,7 @@ class Services {
     const metadata::ImagePtr image = cluster.image();
     const auto hosts =
         security_.hosts != nullptr ? security_.hosts->NamesOf(image, address) : std::vector<std::string>();
-    return gate_.Admit(*image, cluster.settings().node_id, address, Now(shard), hosts);
+    return gate_.Admit(*image, cluster.settings(), address, Now(shard), hosts);
   }
 
  private:

@@ -10,6 +10,7 @@
 #include "kernel/base/log.h"
 #include "kernel/base/utc_time.h"
 #include "kernel/controller/main/controller.h"
+#include "kernel/metadata/default_policy.h"
 #include "kernel/metadata/retention_guard.h"
 
 namespace chronik::broker {
@@ -31,12 +32,17 @@ metadata::TopicPtr TopicWithNewConfigs(const metadata::Effect* effect) {
 RetentionKeeper::RetentionKeeper(BrokerNode& node)
     : controller_(node.controller()), timer_(controller_.context().executor) {}
 
-void RetentionKeeper::OnServing() { OnImage(*controller_.context().state().image, nullptr); }
+void RetentionKeeper::OnServing() {
+  const controller::Context& context = controller_.context();
+  if (context.settings.static_configs.contains(metadata::kBrokerCleanupPolicy))
+    context.state().image->ForEachTopic([this](const metadata::TopicPtr& topic) { unaligned_.insert(topic->id); });
+  OnImage(*context.state().image, nullptr);
+}
 
 void RetentionKeeper::OnImage(const metadata::MetadataImage& image, const metadata::Effect* effect) {
   bool found = false;
   const auto note = [&](const metadata::TopicPtr& topic) {
-    if (!topic || !metadata::IsGuarded(*topic)) return;
+    if (!topic || !(metadata::IsGuarded(*topic) || unaligned_.contains(topic->id))) return;
     unsettled_.insert(topic->id);
     found = true;
   };
@@ -62,7 +68,12 @@ void RetentionKeeper::Review() {
     metadata::SetTopicConfigs change{.id = id, .set = {}, .remove = {}};
     metadata::AddGuardChanges(*topic, defaults, change);
     if (controller_.metadata().leads()) metadata::AdvancePause(*topic, defaults, now, change);
-    if (change.set.empty() && change.remove.empty()) return !metadata::IsPaused(topic->configs);
+    const bool aligns = image->cluster_version() >= metadata::kDefaultPolicyVersion && unaligned_.contains(id);
+    if (aligns) metadata::FollowDefaultPolicy(*topic, context.settings.static_configs, change);
+    if (change.set.empty() && change.remove.empty()) {
+      if (aligns) unaligned_.erase(id);
+      return !metadata::IsPaused(topic->configs);
+    }
     if (const auto end = metadata::PauseEndOf(change.set)) {
       CHRONIK_LOG(kInfo) << "the restored topic '" << topic->name << "' is exempt from retention.ms until "
                          << FormatUtc(end->time_since_epoch().count());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps the hidden configs of metadata/retention_guard.h up to date. Every node stores its own defaults in the
-// protected topics, if they keep more; the metadata's leader times the pauses of restored topics. Shard 0.
+// protected topics, if they keep more; the metadata's leader times the pauses of restored topics. A node that starts
+// also gives the topics its default of the cleanup policy (metadata/default_policy.h). Shard 0.
 #pragma once
 
 #include <set>
@@ -26,6 +27,7 @@ class RetentionKeeper final : public Service {
   controller::Controller& controller_;
   Timer timer_;
   std::set<TopicId> unsettled_;  // may need a change, now or later
+  std::set<TopicId> unaligned_;  // may have another default policy than this node; each is aligned once
   bool proposing_ = false;
 };
 

@@ -22,11 +22,14 @@ inline Status CheckUnprotected(const Topic& topic) {
   return Error{ErrorCode::kPolicyViolation, "topic '" + topic.name + "' has deletion.protection=true"};
 }
 
-// Any broker takes a deletion, so only the default of all brokers can be set.
-inline bool MayDeleteTopics(const MetadataImage& image) {
-  const auto configs = image.broker_configs().find(NodeId{});
-  return configs == image.broker_configs().end() || !configs->second.contains(kDeleteTopicEnable) ||
-         SameConfigValue(*FindBrokerConfig(kDeleteTopicEnable), configs->second.at(kDeleteTopicEnable), "true");
+// Any broker takes a deletion, so only the dynamic default of all brokers can be set. It outranks this broker's
+// `static_configs`.
+inline bool MayDeleteTopics(const MetadataImage& image, const ConfigMap& static_configs) {
+  const auto dynamic = image.broker_configs().find(NodeId{});
+  const bool is_dynamic = dynamic != image.broker_configs().end() && dynamic->second.contains(kDeleteTopicEnable);
+  const ConfigMap& configs = is_dynamic ? dynamic->second : static_configs;
+  const auto value = configs.find(kDeleteTopicEnable);
+  return value == configs.end() || SameConfigValue(*FindBrokerConfig(kDeleteTopicEnable), value->second, "true");
 }
 
 }  // namespace chronik::metadata

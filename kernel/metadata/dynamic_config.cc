@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/default_policy.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/replication_throttle.h"
 
@@ -23,10 +24,9 @@ constexpr ConfigKey Rate(std::string_view name, std::string_view doc) {
   return {name, ConfigType::kLong, kLargestLong, {}, ConfigUse::kHonoured, doc, {}, 0};
 }
 
-// The cleanup policy and the local retention are checked against a topic's other configs, so each topic sets its own.
+// A change of the cleanup policy or the local retention is checked against a topic's other configs.
 bool HasDynamicDefault(const ConfigKey& key) {
-  return key.use == ConfigUse::kHonoured && !key.broker_name.empty() && key.name != "cleanup.policy" &&
-         !key.name.starts_with("local.");
+  return HasStaticDefault(key) && key.name != kCleanupPolicy && !key.name.starts_with("local.");
 }
 
 std::vector<ConfigKey> ListDynamicBrokerConfigs() {
@@ -83,8 +83,9 @@ std::span<const ConfigKey> DynamicBrokerConfigKeys() {
 GroupConfigs ConsumerGroupConfigs() {
   // A new coordinator applies the default timeout until a member's first heartbeat, so the interval stays below it.
   static constexpr std::array kKeys = {
-      ConfigKey{kGroupAssignmentInterval, ConfigType::kInt, "0", "", ConfigUse::kHonoured,
-                "Least time between two assignments of the group's KIP-848 consumers, in ms.", "", 0},
+      ConfigKey{kGroupAssignmentInterval, ConfigType::kInt, "0", "group.consumer.assignment.interval.ms",
+                ConfigUse::kHonoured, "Least time between two assignments of the group's KIP-848 consumers, in ms.", "",
+                0},
       ConfigKey{"consumer.assignor.offload.enable", ConfigType::kBoolean, "true", "", ConfigUse::kNoEffect,
                 "The assignor always runs on the coordinator's thread."},
       ConfigKey{kGroupHeartbeatInterval, ConfigType::kInt, "5000", "group.consumer.heartbeat.interval.ms",
@@ -107,6 +108,20 @@ ConfigMap DynamicTopicDefaults(const MetadataImage& image, NodeId node) {
     if (value != nullptr) defaults.emplace(key.name, *value);
   }
   return defaults;
+}
+
+ConfigMap StaticTopicDefaults(const ConfigMap& static_configs) {
+  ConfigMap defaults;
+  for (const ConfigKey& key : TopicConfigKeys()) {
+    if (HasStaticDefault(key) && key.name != kCleanupPolicy && static_configs.contains(std::string(key.broker_name)))
+      defaults.emplace(key.name, StaticDefault(static_configs, key));
+  }
+  return defaults;
+}
+
+std::string_view StaticDefault(const ConfigMap& static_configs, const ConfigKey& key) {
+  const auto found = static_configs.find(std::string(key.broker_name));
+  return found != static_configs.end() ? std::string_view(found->second) : key.default_value;
 }
 
 std::optional<int64_t> GroupConfigInteger(const MetadataImage& image, std::string_view group, const char* name) {

@@ -49,6 +49,15 @@ std::optional<int64_t> DynamicInteger(const MetadataImage& image, NodeId node, c
 // The dynamic broker configs that are defaults of topic configs, under the names of the topic configs.
 ConfigMap DynamicTopicDefaults(const MetadataImage& image, NodeId node);
 
+// A broker's static configs are the settings in its configuration, under Kafka's names. Dynamic ones outrank them.
+inline bool HasStaticDefault(const ConfigKey& key) {
+  return key.use == ConfigUse::kHonoured && !key.broker_name.empty();
+}
+// As DynamicTopicDefaults. For the cleanup policy, see default_policy.h.
+ConfigMap StaticTopicDefaults(const ConfigMap& static_configs);
+// The value of a topic's or a group's config that nothing else sets.
+std::string_view StaticDefault(const ConfigMap& static_configs, const ConfigKey& key);
+
 std::optional<int64_t> GroupConfigInteger(const MetadataImage& image, std::string_view group, const char* name);
 
 }  // namespace chronik::metadata

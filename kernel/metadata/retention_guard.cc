@@ -7,6 +7,7 @@
 #include <string>
 
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/default_policy.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/link.h"
 
@@ -111,8 +112,9 @@ Status CheckKeepsRecords(const Topic& topic, const SetTopicConfigs& change, cons
 void AddGuardChanges(const Topic& topic, const TopicSettings& defaults, SetTopicConfigs& change) {
   const ConfigMap& before = topic.configs;
   // A client may ask to delete any name.
-  std::erase_if(change.remove,
-                [](const std::string& name) { return name.starts_with(kKeptLimitPrefix) || name == kPauseEndConfig; });
+  std::erase_if(change.remove, [](const std::string& name) {
+    return name.starts_with(kKeptLimitPrefix) || name == kPauseEndConfig || name == kDefaultPolicyConfig;
+  });
   const ConfigMap after = ChangedConfigs(before, change);
   for (const KeepingLimit& limit : kKeepingLimits) {
     const std::string name = limit.kept_name();

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/default_policy.h"
 #include "kernel/metadata/deletion_attempt.h"
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/link.h"
@@ -178,7 +179,8 @@ TopicSettings SettingsOf(const ConfigMap& configs, const TopicSettings& defaults
   ReadInteger(configs, "min.compaction.lag.ms", &settings.min_compaction_lag_ms);
   ReadInteger(configs, "delete.retention.ms", &settings.delete_retention_ms);
   GuardLimits(configs, settings);
-  if (const std::string* policy = ValidValue(configs, "cleanup.policy")) {
+  const std::string* const policy = CleanupPolicyOf(configs);
+  if (policy != nullptr && CheckConfigValue(*FindTopicConfig(kCleanupPolicy), *policy).ok()) {
     settings.compact = policy->find("compact") != std::string::npos;
     if (policy->find("delete") == std::string::npos) settings.retention_ms = settings.retention_bytes = -1;
   }

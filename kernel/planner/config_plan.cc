@@ -116,10 +116,10 @@ const metadata::ConfigKey* FindKey(std::span<const metadata::ConfigKey> keys, st
 }
 
 Status CheckGroupTiming(const metadata::MetadataImage& image, const metadata::ChangeGroupConfigs& command,
-                        const metadata::GroupConfigs& type) {
+                        const metadata::GroupConfigs& type, const metadata::ConfigMap& static_configs) {
   const auto after = [&](const char* name) {
     const auto key = FindKey(type.keys, name);
-    const int64_t standard = metadata::ParseConfigInteger(key->default_value).value_or(0);
+    const int64_t standard = metadata::ParseConfigInteger(metadata::StaticDefault(static_configs, *key)).value_or(0);
     const auto changed = command.configs.find(name);
     if (changed == command.configs.end())
       return metadata::GroupConfigInteger(image, command.group, name).value_or(standard);
@@ -221,6 +221,7 @@ Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metada
 
 Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataImage& image,
                                                       std::span<const metadata::GroupConfigs> types,
+                                                      const metadata::ConfigMap& static_configs,
                                                       const std::string& group,
                                                       const std::vector<model::ConfigChange>& changes, bool replace) {
   if (group.empty()) return Error{ErrorCode::kInvalidArgument, "configs are of one group, not of all"};
@@ -244,7 +245,7 @@ Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataIm
           type.check == nullptr || type.check(key.name, key.default_value, image.cluster_version()).ok();
       if (replace && settable && IsReplaced(key)) command.configs.try_emplace(std::string(key.name));
     }
-    CHRONIK_RETURN_IF_ERROR(CheckGroupTiming(image, command, type));
+    CHRONIK_RETURN_IF_ERROR(CheckGroupTiming(image, command, type, static_configs));
   }
   return command;
 }

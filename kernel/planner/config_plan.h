@@ -27,6 +27,7 @@ Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metada
 // `replace`: configs that are not named go back to their defaults. kInvalidArgument or kInvalidConfig.
 Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataImage& image,
                                                       std::span<const metadata::GroupConfigs> types,
+                                                      const metadata::ConfigMap& static_configs,
                                                       const std::string& group,
                                                       const std::vector<model::ConfigChange>& changes, bool replace);
 

@@ -131,12 +131,13 @@ TopicDefaults::TopicDefaults(const model::Settings& broker, size_t largest_entry
   settings.retention_bytes = broker.retention_bytes;
   settings.max_message_bytes = static_cast<int32_t>(broker.message_max_bytes);
   settings.min_insync_replicas = broker.min_insync_replicas;
+  of_clients_topics = metadata::SettingsOf(metadata::StaticTopicDefaults(broker.static_configs), settings);
 }
 
 metadata::TopicSettings TopicDefaults::For(const metadata::Topic& topic, const metadata::MetadataImage& image) const {
   metadata::TopicSettings out = settings;
   if (!metadata::IsInternalTopic(topic.name))
-    out = metadata::SettingsOf(metadata::DynamicTopicDefaults(image, node), out);
+    out = metadata::SettingsOf(metadata::DynamicTopicDefaults(image, node), of_clients_topics);
   out = metadata::SettingsOf(topic.configs, out);
   out.max_message_bytes = static_cast<int32_t>(std::min<size_t>(out.max_message_bytes, entry_bytes_max));
   return out;

@@ -21,7 +21,8 @@ struct TopicDefaults {
 
   NodeId node;
   metadata::TopicSettings settings;
-  size_t entry_bytes_max;  // that the log store and the transport accept
+  metadata::TopicSettings of_clients_topics;  // with [topic_defaults], which internal topics do not take either
+  size_t entry_bytes_max;                     // that the log store and the transport accept
 };
 
 bool IsHeldBy(const metadata::Partition& partition, NodeId node);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "kernel/metadata/datacenters.h"
+#include "kernel/metadata/default_policy.h"
 #include "kernel/metadata/link_claims.h"
 #include "kernel/metadata/topic_config.h"
 #include "kernel/metadata/topic_name.h"
@@ -168,6 +169,8 @@ Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, co
     }
   }
   CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfigs(command.configs, image.cluster_version()));
+  CHRONIK_RETURN_IF_ERROR(
+      metadata::AddDefaultPolicy(topic.name, settings.static_configs, image.cluster_version(), command.configs));
   CHRONIK_RETURN_IF_ERROR(metadata::CheckTiering(command.configs, settings.archive.enabled));
   CHRONIK_RETURN_IF_ERROR(CheckHome(image, command.configs));
   command.configs.insert(topic.link_configs.begin(), topic.link_configs.end());

@@ -97,8 +97,9 @@ class OneNode(unittest.TestCase):
         for name, message in (("num.partitions", r"set broker\.default_partitions in its configuration, and restart it"),
                               ("num.replica.fetchers", r"^chronik has no broker config 'num\.replica\.fetchers'"),
                               ("offsets.topic.replication.factor", r"^chronik has no broker config"),
-                              ("log.cleanup.policy", r"set the topic config cleanup\.policy$"),
-                              ("group.max.size", r"chronik has no setting for it$")):
+                              ("log.cleanup.policy", r"set topic_defaults\.cleanup_policy in its configuration"),
+                              ("segment.bytes", r"set the topic config segment\.bytes$"),
+                              ("inter.broker.protocol.version", r"chronik has no setting for it$")):
             with self.subTest(name):
                 resource = {"resource_type": BROKER_RESOURCE, "resource_name": "1", "configs": [{"name": name, "value": "2"}]}
                 response = self.client.ask("IncrementalAlterConfigs", 1, resources=[resource])["responses"][0]

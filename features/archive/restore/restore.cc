@@ -8,6 +8,7 @@
 #include "features/archive/restore/transaction_scan.h"
 #include "kernel/archive/purged_topic.h"
 #include "kernel/metadata/datacenters.h"
+#include "kernel/metadata/default_policy.h"
 #include "kernel/metadata/dynamic_config.h"
 #include "kernel/metadata/image_editor.h"
 #include "kernel/metadata/link.h"
@@ -34,6 +35,9 @@ metadata::ImagePtr ImageOfOneNode(const metadata::MetadataImage& source, const R
     topic.configs.erase(std::string(metadata::kLeaderThrottledReplicas));
     topic.configs.erase(std::string(metadata::kFollowerThrottledReplicas));
     topic.configs.erase(std::string(metadata::kHomeDatacenterConfig));
+    // The default of the new cluster must not replace the policy under which the records were written.
+    if (const auto stored = topic.configs.extract(metadata::kDefaultPolicyConfig))
+      topic.configs.emplace(metadata::kCleanupPolicy, stored.mapped());
     if (metadata::SettingsOf(topic.configs).retention_ms >= 0 || metadata::IsPaused(topic.configs))
       metadata::PauseRetention(topic.configs);
     for (metadata::Partition& partition : topic.partitions) {

@@ -99,7 +99,8 @@ int64_t OffsetsLeftIn(const metadata::Topic& left, const Reports& reports) {
 
 void PlanLeftBehind(const Round& round, const LeftBehind& left, Plan& plan) {
   for (const auto& [id, topic] : left) {
-    if (OffsetsLeftIn(*topic, round.reports) == 0 && CheckUnprotected(*topic).ok() && MayDeleteTopics(round.image))
+    if (OffsetsLeftIn(*topic, round.reports) == 0 && CheckUnprotected(*topic).ok() &&
+        MayDeleteTopics(round.image, round.static_configs))
       plan.commands.emplace_back(metadata::DeleteTopic{topic->id});
   }
 }

@@ -26,7 +26,7 @@ std::set<std::string> CopiedTopicsOf(const Catalog& catalog, const std::string& 
 std::optional<metadata::ChangeGroupConfigs> ValidPart(const Round& round, const std::string& group,
                                                       std::vector<model::ConfigChange> changes, Plan& plan) {
   const auto check = [&](const std::vector<model::ConfigChange>& part) {
-    return planner::PlanGroupConfigs(round.image, round.group_configs, group, part, false);
+    return planner::PlanGroupConfigs(round.image, round.group_configs, round.static_configs, group, part, false);
   };
   if (!check(changes).ok()) {
     std::erase_if(changes, [&](const model::ConfigChange& one) {

@@ -25,6 +25,7 @@ struct Round {
   metadata::TopicSettings defaults = {};
   Instant now = {};
   std::span<const metadata::GroupConfigs> group_configs = {};  // those that this cluster knows
+  metadata::ConfigMap static_configs = {};                     // of this broker
 };
 
 struct Plan {

@@ -9,6 +9,7 @@
 #include "kernel/api/config_values.h"
 #include "kernel/host/abi_text.h"
 #include "kernel/metadata/config_value.h"
+#include "kernel/metadata/default_policy.h"
 #include "kernel/metadata/dynamic_config.h"
 
 namespace chronik::policies {
@@ -34,6 +35,8 @@ class AbiTopic {
       std::string_view value = dynamic != dynamic_defaults.end() ? dynamic->second : static_value;
       if (const auto own = shape->configs.find(name); own != shape->configs.end()) {
         value = own->second;
+      } else if (name == metadata::kCleanupPolicy) {
+        if (const std::string* const stored = metadata::CleanupPolicyOf(shape->configs)) value = *stored;
       } else if (name == "min.insync.replicas") {
         const int64_t wanted = metadata::ParseConfigInteger(value).value_or(1);
         value = min_in_sync_ = std::to_string(std::min(wanted, static_cast<int64_t>(shape->min_replicas)));

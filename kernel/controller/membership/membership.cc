@@ -6,6 +6,7 @@
 
 #include "kernel/base/log.h"
 #include "kernel/cluster/rpc.h"
+#include "kernel/metadata/cluster_id.h"
 
 namespace chronik::controller {
 namespace {
@@ -211,8 +212,12 @@ void Membership::ProposeClusterId() {
   if (life.generation != 0u || !life.cluster_id.empty()) return Register();
   metadata::ClusterVersion version = metadata::kNewestClusterVersion;
   for (const auto& [node, highest] : guard_.SupportedVersions()) version = std::min(version, highest);
-  metadata_.Propose(metadata::SetClusterId{context_.environment.random_id().ToString(), life.founders, version},
-                    context_.settings.join_timeout, [this](const Result<metadata::Effect>& effect) {
+  const std::string& chosen = context_.settings.chosen_cluster_id;
+  if (!chosen.empty() && version < metadata::kChosenIdVersion)
+    return Finish(Error{ErrorCode::kConfig, "cluster.id: all founders of the cluster need a release after 0.5.0"});
+  const std::string id = metadata::NewClusterId(chosen, context_.environment.random_id().ToString());
+  metadata_.Propose(metadata::SetClusterId{id, life.founders, version}, context_.settings.join_timeout,
+                    [this](const Result<metadata::Effect>& effect) {
                       if (!metadata_.image()->cluster_id().empty()) return Register();
                       Finish(Error{effect.error().code, "joining the cluster: " + effect.error().message});
                     });

@@ -154,6 +154,9 @@ void StoreService::CheckStore(const stores::StoreSet::Member& member, std::vecto
   if (stores::RoomOf(member.space).IsAbove(kAlmostFullPercent)) {
     out.push_back(health::Found("disk_almost_full", "the disk of store '" + member.name + "' is more than " +
                                                         std::to_string(kAlmostFullPercent) + " % full"));
+  } else if (member.space.used_inodes_percent > static_cast<int>(kAlmostFullPercent)) {
+    out.push_back(health::Found("disk_almost_full", "the disk of store '" + member.name + "' has used more than " +
+                                                        std::to_string(kAlmostFullPercent) + " % of its inodes"));
   }
   const metadata::MetadataImage& image = *context_.state().image;
   std::vector<std::string> paused;
