@@ -3,7 +3,7 @@ find_package(glog REQUIRED)
 find_package(jsoncpp REQUIRED)
 find_package(OpenSSL REQUIRED)
 # From the command line to a checked configuration with its plugins; chronikctl reads logs with it.
-chronik_library(chronik_setup SOURCES machine.cc plugin_runner.cc resources.cc setup.cc topic_config_service.cc
+chronik_library(chronik_setup SOURCES kafka_directory.cc machine.cc plugin_runner.cc resources.cc setup.cc topic_config_service.cc
   PUBLIC chronik_host chronik_config PRIVATE chronik_metadata chronik_security)
 # identity.json and owner.json, which chronikctl uses too.
 chronik_library(chronik_identity SOURCES file_id.cc identity.cc missing_mount.cc old_copy.cc sealed_json.cc store_owner.cc
@@ -13,7 +13,7 @@ chronik_executable(chronikd
           glog_sink.cc heartbeat.cc
           host_lookup.cc main.cc named_listeners.cc node.cc node_archive.cc node_clients.cc node_cluster.cc node_discovery.cc node_health.cc
           node_status.cc other_store.cc path_guard.cc process_metrics.cc remote_admin.cc rights_guard.cc scratch_directory.cc
-          service_notifier.cc
+          service_notifier.cc topics_at_start.cc users_file.cc
   LIBS chronik_identity chronik_setup chronik_admin chronik_server chronik_api chronik_auth chronik_broker chronik_log
        chronik_features chronik_sdk chronik_version glog::glog jsoncpp_lib OpenSSL::SSL
   INSTALL broker)

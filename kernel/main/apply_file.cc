@@ -31,7 +31,7 @@ Status ApplyFile(const std::string& file, const std::vector<config::Listener>& l
   if (plain == listeners.end()) return failed("the broker has no plaintext listener");
   if (admin.empty()) return failed("admin.listen is off");
   config::HostPort address = plain->listen;
-  if (address.IsWildcard()) address.host = address.host == "::" ? "::1" : "127.0.0.1";
+  if (address.IsWildcard()) address.host = "127.0.0.1";
 
   std::vector<std::string> words = {
       ChronikctlPath(),   "--admin", admin, "--timeout=60", "apply", "--execute", "--dev-broker",

@@ -10,6 +10,7 @@
 
 #include "kernel/main/credential_files.h"
 #include "kernel/main/named_listeners.h"
+#include "kernel/main/users_file.h"
 
 namespace chronik::main {
 namespace {
@@ -32,6 +33,12 @@ std::vector<std::string> FileProblems(const Setup& setup) {
   // OpenSSL may refuse what was read, such as a short key.
   if (const auto listeners = NamedListeners::Load(setup.settings); lines.empty() && !listeners.ok())
     lines.push_back(listeners.error().message);
+  for (const config::Listener& listener : setup.settings.broker.listeners) {
+    if (listener.plain_users_file.empty()) continue;
+    const auto users =
+        ReadUsersFile("broker.listeners." + listener.name + ".plain_users_file", listener.plain_users_file);
+    if (!users.ok()) lines.push_back(users.error().message);
+  }
   for (const config::Entry& entry : setup.config.entries()) {
     if (entry.spec.type != config::OptionType::kPath) continue;
     const std::string name = entry.spec.name();

@@ -4,10 +4,33 @@
 #include <algorithm>
 #include <utility>
 
+#include "kernel/config/listeners.h"
 #include "kernel/main/host_lookup.h"
+#include "kernel/main/users_file.h"
 #include "kernel/security/auth/download.h"
 
 namespace chronik::main {
+namespace {
+
+Result<api::ListenerLogins> LoginsOf(const config::Listener& listener, std::vector<security::Mechanism> offered) {
+  const std::string owner = "broker.listeners." + listener.name;
+  if (const std::vector<std::string> own = config::MechanismsOf(listener); !own.empty()) {
+    std::erase_if(offered, [&own](auto one) { return std::ranges::count(own, security::MechanismName(one)) == 0; });
+    if (offered.size() != own.size())
+      return Error{ErrorCode::kConfig, owner + ".sasl_mechanisms: the node does not offer all of them"};
+  }
+  api::ListenerLogins logins{std::move(offered), {}};
+  if (listener.plain_users_file.empty()) return logins;
+  const auto users = ReadUsersFile(owner + ".plain_users_file", listener.plain_users_file);
+  if (!users.ok()) return users.error();
+  for (const metadata::ChangeUser& user : *users) {
+    for (const auto& [mechanism, credential] : user.credentials)
+      logins.plain_users[user.name][mechanism] = credential.value_or(metadata::ScramCredential());
+  }
+  return logins;
+}
+
+}  // namespace
 
 Status ClientSecurity::Start(std::vector<Executor*> shards) {
   const config::SecuritySettings& security = settings_.security;
@@ -58,6 +81,11 @@ Status ClientSecurity::StartSasl(std::vector<Executor*> shards) {
                    "security.sasl_mechanisms: OAUTHBEARER needs security.oauth.jwks_url: the plugin checks no tokens"};
     }
     if (possible && (listed || wanted.empty())) services_.mechanisms.push_back(mechanism);
+  }
+  for (const config::Listener& listener : settings_.broker.listeners) {
+    auto logins = LoginsOf(listener, services_.mechanisms);
+    if (!logins.ok()) return logins.error();
+    services_.listeners[listener.name] = *std::move(logins);
   }
   return {};
 }

@@ -18,8 +18,9 @@ namespace chronik::main {
 namespace {
 
 constexpr std::string_view kTransportSection = "plugins.transport";
-constexpr auto kTlsKeys = std::to_array<std::string_view>(
-    {"tls_cert_file", "tls_key_file", "tls_key_password_file", "tls_ca_file", "ca_file", "tls_crl_file"});
+constexpr auto kTlsKeys =
+    std::to_array<std::string_view>({"tls_cert_file", "tls_key_file", "tls_key_password_file", "tls_ca_file", "ca_file",
+                                     "tls_crl_file", "tls_ca_password_file"});
 constexpr auto kSecretKeys = std::to_array<std::string_view>({"secret_file", "password_file", "bearer_token_file"});
 
 int64_t SecondsOf(const ASN1_TIME* time) {
@@ -80,6 +81,7 @@ CredentialFiles::CredentialFiles(const config::Config& config, host::MetricsRegi
     Add(owner, "tls_ca_file", listener.tls_ca_file);
     Add(owner, "tls_key_password_file", listener.tls_key_password_file);
     Add(owner, "tls_crl_file", listener.tls_crl_file);
+    Add(owner, "tls_ca_password_file", listener.tls_ca_password_file);
     if (owners_.contains(owner))
       owners_[owner].host = (listener.advertised.empty() ? listener.listen : listener.advertised).host;
   }
@@ -102,7 +104,7 @@ void CredentialFiles::ReadCertificates(Owner& owner) {
   const std::string ca = paths.contains("ca_file") ? "ca_file" : "tls_ca_file";
   const auto credentials =
       sdk::TlsCredentials::Read({paths["tls_cert_file"], paths["tls_key_file"], paths["tls_key_password_file"],
-                                 paths[ca], paths["tls_crl_file"], ca});
+                                 paths[ca], paths["tls_crl_file"], ca, paths["tls_ca_password_file"]});
   owner.certificates = {{"tls_cert_file", Summaries(credentials.chain)}, {ca, Summaries(credentials.authorities)}};
   owner.certificate_names_host =
       owner.host.empty() || credentials.chain.empty() || NamesHost(credentials.chain.front().get(), owner.host);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Creates the user of security.first_user_file, so that a new cluster with ACLs can be administered from its start.
+// Creates the users of security.first_user_file, so that a new cluster with ACLs can be administered from its start.
 #pragma once
 
 #include <string>

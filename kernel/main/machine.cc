@@ -37,6 +37,12 @@ void ReadDirectory(const fs::path& directory, CgroupLimits& limits) {
   Tighten(limits.memory_bytes, ReadLimit(std::ifstream(directory / "memory.max")));
   Tighten(limits.memory_bytes, ReadLimit(std::ifstream(directory / "memory.high")));
   Tighten(limits.memory_bytes, ReadLimit(std::ifstream(directory / "memory.limit_in_bytes")));
+  // Version 1 also tells the limit of the cgroups that a container cannot see, such as that of an ECS task.
+  std::ifstream statistics(directory / "memory.stat");
+  std::string name;
+  for (uint64_t value = 0; statistics >> name >> value;) {
+    if (name == "hierarchical_memory_limit") Tighten(limits.memory_bytes, std::optional(value));
+  }
   Tighten(limits.cpus, CpusOf(ReadLimit(std::ifstream(directory / "cpu.cfs_quota_us")),
                               ReadLimit(std::ifstream(directory / "cpu.cfs_period_us"))));
   int64_t quota = 0;

@@ -50,5 +50,12 @@ TEST_F(CgroupTest, AVersion1ContainerHasItsLimitsAtTheMountPoint) {
   EXPECT_EQ(ReadCgroupLimits(root_).cpus, 1u);
 }
 
+TEST_F(CgroupTest, AVersion1ContainerLearnsTheLimitAboveIt) {
+  Put("proc/self/cgroup", "9:memory:/ecs/task/abc");
+  Put("sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712");
+  Put("sys/fs/cgroup/memory/memory.stat", "cache 10\nhierarchical_memory_limit 4000\ntotal_cache 10");
+  EXPECT_EQ(ReadCgroupLimits(root_).memory_bytes, 4000U);
+}
+
 }  // namespace
 }  // namespace chronik::main

@@ -15,7 +15,7 @@ Result<NamedListeners> NamedListeners::Load(const config::Settings& settings) {
     if (config.tls()) {
       auto tls = server::TlsContext::Load({config.name, config.tls_cert_file, config.tls_key_file, config.tls_ca_file,
                                            config.tls_client_auth == "required", config.tls_key_password_file,
-                                           config.tls_crl_file});
+                                           config.tls_crl_file, config.tls_ca_password_file});
       if (!tls.ok()) return tls.error();
       listener.tls = *std::move(tls);
     }

@@ -13,6 +13,7 @@
 #include "kernel/base/version.h"
 #include "kernel/broker/retention_keeper.h"
 #include "kernel/config/kafka_names.h"
+#include "kernel/config/kafka_values.h"
 #include "kernel/config/scope.h"
 #include "kernel/controller/membership/stamp_exchange.h"
 #include "kernel/main/apply_file.h"
@@ -22,6 +23,8 @@
 #include "kernel/main/glog_sink.h"
 #include "kernel/main/node_impl.h"
 #include "kernel/main/restorer.h"
+#include "kernel/main/topics_at_start.h"
+#include "kernel/metadata/cluster_id.h"
 #include "kernel/server/stall_meter.h"
 
 namespace chronik::main {
@@ -86,6 +89,10 @@ metadata::ClusterVersion HighestVersion(const Setup& setup) {
   return std::min(setup.highest_cluster_version.value_or(UINT16_MAX), metadata::kNewestClusterVersion);
 }
 
+std::string NewClusterId(const Setup& setup) {
+  return metadata::NewClusterId(setup.config.Get<std::string>("cluster.id"), RandomTopicId().ToString());
+}
+
 uint32_t VersionForPlugins(const model::Life& life) { return life.cluster_id.empty() ? 0 : life.cluster_version; }
 
 model::Settings ReadBrokerOptions(const Setup& setup) {
@@ -96,10 +103,29 @@ model::Settings ReadBrokerOptions(const Setup& setup) {
   setup.config.Fill(settings.balancer);
   settings.clients_have_groups = config::ClientsMayHaveGroups(setup.config);
   settings.shared_settings = config::DigestsOfClusterSettings(setup.config);
+  settings.static_configs = config::StaticKafkaConfigs(setup.config);
   for (const auto& [theirs, ours] : config::KafkaNamesOf(setup.schema.options())) {
     if (!ours.empty()) settings.kafka_counterparts[theirs] = ours;
   }
   return settings;
+}
+
+server::Limits ServerLimits(const config::Settings& settings, const Resources& resources) {
+  server::Limits limits;
+  limits.connections_max = resources.connections;
+  limits.lobby_bytes_max = resources.lobby_bytes;
+  limits.request_bytes_max = settings.broker.socket_request_bytes_max;
+  limits.request_weight_max = resources.request_weight;
+  limits.total_weight_max = resources.serving_bytes;
+  limits.connection_bytes_max = settings.broker.connection_request_bytes_max;
+  limits.total_bytes_max = resources.request_bytes;
+  limits.evictable_bytes_max = resources.evictable_bytes;
+  limits.send_backlog_bytes_max = resources.budget_bytes / 4;
+  limits.idle_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(settings.broker.connections_max_idle);
+  limits.authentication_timeout =
+      std::chrono::ceil<std::chrono::milliseconds>(settings.security.authentication_timeout);
+  limits.authentication_bytes_max = settings.security.authentication_max_bytes;
+  return limits;
 }
 
 void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
@@ -107,7 +133,7 @@ void SetMemoryLimits(const Resources& resources, model::Settings& settings) {
   settings.read_bytes_per_shard = resources.read_bytes / resources.shards;
   settings.producer_bytes = resources.producer_bytes;
   settings.fetch_session_bytes = resources.fetch_session_bytes;
-  settings.fetch_max_bytes = resources.fetch_bytes;
+  settings.fetch_max_bytes = std::min(settings.fetch_max_bytes, resources.fetch_bytes);
   settings.peer_backlog_bytes = resources.peer_bytes / 2;
   settings.cleaner_memory_bytes = resources.cleaner_bytes;
   settings.max_partitions_per_node = resources.partitions;
@@ -398,7 +424,7 @@ Status Node::Start() {
   n.notifier.Send("STATUS=Recovering the logs");
   CHRONIK_RETURN_IF_ERROR(n.StartStore());
   CHRONIK_RETURN_IF_ERROR(n.StartSink());
-  if (n.setup.restore) CHRONIK_RETURN_IF_ERROR(n.Restore(RandomTopicId().ToString(), HighestVersion(n.setup)));
+  if (n.setup.restore) CHRONIK_RETURN_IF_ERROR(n.Restore(NewClusterId(n.setup), HighestVersion(n.setup)));
   // The port is taken before the broker starts, as it may be part of what is advertised; clients are accepted after it.
   std::vector<server::Shard*> shards;
   std::vector<Executor*> executors;
@@ -406,21 +432,7 @@ Status Node::Start() {
     shards.push_back(shard.get());
     executors.push_back(shard.get());
   }
-  server::Limits limits;
-  limits.connections_max = n.resources.connections;
-  limits.lobby_bytes_max = n.resources.lobby_bytes;
-  limits.request_bytes_max = b.socket_request_bytes_max;
-  limits.request_weight_max = n.resources.request_weight;
-  limits.total_weight_max = n.resources.serving_bytes;
-  limits.connection_bytes_max = b.connection_request_bytes_max;
-  limits.total_bytes_max = n.resources.request_bytes;
-  limits.evictable_bytes_max = n.resources.evictable_bytes;
-  limits.send_backlog_bytes_max = n.resources.budget_bytes / 4;
-  limits.idle_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(b.connections_max_idle);
-  limits.authentication_timeout =
-      std::chrono::ceil<std::chrono::milliseconds>(n.setup.settings.security.authentication_timeout);
-  limits.authentication_bytes_max = n.setup.settings.security.authentication_max_bytes;
-  n.server = std::make_unique<server::Server>(shards, n.metrics, limits);
+  n.server = std::make_unique<server::Server>(shards, n.metrics, ServerLimits(n.setup.settings, n.resources));
   CHRONIK_RETURN_IF_ERROR(n.Listen());
   CHRONIK_RETURN_IF_ERROR(n.StartDiscovery());
   CHRONIK_RETURN_IF_ERROR(n.MakeBroker());
@@ -439,6 +451,7 @@ Status Node::Start() {
   if (!*serves) return {};
   CHRONIK_RETURN_IF_ERROR(n.rights->AwaitStart());
   CHRONIK_RETURN_IF_ERROR(CreateFirstUser(first_user_file, *n.broker, *n.shards.front(), n.stop_event));
+  CHRONIK_RETURN_IF_ERROR(CreateInitialTopics(n.setup.config, *n.broker, *n.shards.front(), n.stop_event));
   n.api = std::make_unique<api::Services>(n.broker->on_each_shard(), executors, &RandomValue<uint32_t>,
                                           n.ClientServices(), n.features.rows);
   n.dispatcher = std::make_unique<server::ApiDispatcher>(*n.api, n.metrics);

@@ -2,6 +2,7 @@
 #include "kernel/main/other_store.h"
 
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/data_directory.h"
@@ -13,11 +14,14 @@
 namespace chronik::main {
 
 model::DiskSpace SpaceOf(const std::filesystem::path& directory) {
-  std::error_code error;
-  const std::filesystem::space_info space = std::filesystem::space(directory, error);
+  struct statvfs space{};
   struct stat status{};
-  if (error || ::stat(directory.c_str(), &status) != 0) return {};
-  return {static_cast<int64_t>(space.capacity), static_cast<int64_t>(space.available), status.st_dev};
+  if (::statvfs(directory.c_str(), &space) != 0 || ::stat(directory.c_str(), &status) != 0) return {};
+  // File systems that make inodes as needed report a total of 0.
+  const double free_inodes =
+      space.f_files != 0 ? static_cast<double>(space.f_favail) / static_cast<double>(space.f_files) : 1;
+  return {static_cast<int64_t>(space.f_blocks * space.f_frsize), static_cast<int64_t>(space.f_bavail * space.f_frsize),
+          status.st_dev, 100 - static_cast<int>(100 * free_inodes)};
 }
 
 OtherStore::OtherStore(const Setup& setup, size_t index, host::HostServices services, std::vector<Executor*> shards)

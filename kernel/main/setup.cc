@@ -19,6 +19,7 @@
 #include "kernel/config/store_options.h"
 #include "kernel/config/warnings.h"
 #include "kernel/host/plugin_path.h"
+#include "kernel/main/kafka_directory.h"
 #include "kernel/main/resources.h"
 #include "kernel/main/topic_config_service.h"
 #include "kernel/security/principal_mapper.h"
@@ -114,14 +115,14 @@ std::vector<host::LoadedPluginPtr> LoadInstances(config::Loader& loader, const h
   return stores;
 }
 
-Status CheckDirectories(const config::Settings& settings) {
+Status CheckDirectories(const config::Config& config, const config::Settings& settings) {
   std::map<std::string, std::string> keys = {{NormalDirectory(settings.broker.data_dir), "broker.data_dir"}};
   for (const config::StoreSettings& store : settings.stores) {
     const auto [first, added] = keys.emplace(NormalDirectory(store.directory), store.plugin.kind + ".directory");
     if (!added)
       return Error{ErrorCode::kConfig, store.plugin.kind + ".directory: " + first->first + " is also " + first->second};
   }
-  return {};
+  return CheckOutsideOfKafka(config);
 }
 
 }  // namespace
@@ -150,7 +151,7 @@ Result<Setup> SetUp(const config::CommandLine& command_line, const config::Schem
   auto config = loader.Finish();
   if (!config.ok()) return config.error();
   config::Settings settings = config::MakeSettings(*config);
-  CHRONIK_RETURN_IF_ERROR(CheckDirectories(settings));
+  CHRONIK_RETURN_IF_ERROR(CheckDirectories(*config, settings));
   if (command_line.dev && !settings.stores.empty())
     return Error{ErrorCode::kConfig, "stores: --dev keeps no data, so it cannot use their directories"};
   if (command_line.dev && settings.cluster.enabled)

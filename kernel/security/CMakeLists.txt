@@ -5,7 +5,7 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
 chronik_library(chronik_security
   SOURCES acl_filter.cc acl_names.cc address.cc audit.cc authorizer.cc crypto.cc json_object.cc jwks.cc jwt.cc
-          principal_groups.cc principal_mapper.cc quota_rules.cc sasl.cc scram.cc session.cc first_user_text.cc
+          principal_groups.cc principal_mapper.cc quota_rules.cc sasl.cc scram.cc session.cc users_text.cc
           token_groups.cc password_hashes.cc rights_lease.cc
   PUBLIC chronik_base chronik_metadata
   PRIVATE chronik_sdk OpenSSL::Crypto jsoncpp_lib PkgConfig::RE2 unistring)

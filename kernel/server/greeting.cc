@@ -61,7 +61,10 @@ void Greet(const Greeting& greeting, Callback<Status> done) {
 std::string PeerOf(const boost::asio::ip::tcp::socket& socket) {
   boost::system::error_code error;
   const auto endpoint = socket.remote_endpoint(error);
-  return error ? "unknown" : endpoint.address().to_string() + ":" + std::to_string(endpoint.port());
+  if (error) return "unknown";
+  // A listener for both families sees IPv4 addresses in their IPv6 form.
+  const std::string address = endpoint.address().to_string();
+  return security::CanonicalAddress(address).value_or(address) + ":" + std::to_string(endpoint.port());
 }
 
 std::string AddressOf(const std::string& peer) {

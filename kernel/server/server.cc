@@ -2,6 +2,7 @@
 #include "kernel/server/server.h"
 
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ip/v6_only.hpp>
 #include <future>
 #include <list>
 #include <thread>
@@ -80,6 +81,12 @@ struct Server::Impl {
     boost::system::error_code error;
     tcp::acceptor acceptor(accepting->io());
     acceptor.open(endpoint.protocol(), error);
+    // [::] stands for every address, also where the system keeps IPv4 off such sockets, or has no IPv6.
+    if (endpoint.address() == asio::ip::address(asio::ip::address_v6::any())) {
+      if (error == asio::error::address_family_not_supported)
+        return OpenPort({tcp::v4(), endpoint.port()}, std::move(listener));
+      if (!error) acceptor.set_option(asio::ip::v6_only(false), error);
+    }
     if (!error) acceptor.set_option(tcp::acceptor::reuse_address(true), error);
     if (!error) acceptor.bind(endpoint, error);
     if (!error) acceptor.listen(tcp::acceptor::max_listen_connections, error);

@@ -30,7 +30,12 @@ void SetPolicy(SSL_CTX* context) {
 }
 
 sdk::TlsFiles FilesOf(const TlsContext::Options& options) {
-  return {options.cert_file, options.key_file, options.key_password_file, options.ca_file, options.crl_file};
+  return {.cert_file = options.cert_file,
+          .key_file = options.key_file,
+          .key_password_file = options.key_password_file,
+          .ca_file = options.ca_file,
+          .crl_file = options.crl_file,
+          .ca_password_file = options.ca_password_file};
 }
 
 }  // namespace

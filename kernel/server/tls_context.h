@@ -27,6 +27,7 @@ class TlsContext {
     bool require_client_certificate = true;
     std::string key_password_file = {};
     std::string crl_file = {};
+    std::string ca_password_file = {};
   };
 
   // kConfig names the file at fault.

@@ -22,8 +22,11 @@ struct TlsFiles {
   std::string ca_file = {};
   std::string crl_file = {};
   std::string ca_option = "tls_ca_file";  // for messages
+  std::string ca_password_file = {};      // empty: that of the key
 
-  std::vector<std::string> Paths() const { return {cert_file, key_file, key_password_file, ca_file, crl_file}; }
+  std::vector<std::string> Paths() const {
+    return {cert_file, key_file, key_password_file, ca_file, crl_file, ca_password_file};
+  }
 };
 
 // Orders the certificates as TLS sends them: that of `key`, then each one's issuer. Empty if none is that of `key`.
@@ -59,7 +62,11 @@ struct TlsCredentials {
       out.chain = ChainOf(out.key.get(), certificates);
       if (out.chain.empty()) throw keys.Unusable("it is not the key of tls_cert_file");
     }
-    if (!files.ca_file.empty()) out.authorities = TlsObjects(files.ca_option, files.ca_file, password).certificates();
+    if (!files.ca_file.empty()) {
+      const std::string own =
+          files.ca_password_file.empty() ? password : ReadSecret("tls_ca_password_file", files.ca_password_file);
+      out.authorities = TlsObjects(files.ca_option, files.ca_file, own).certificates();
+    }
     if (!files.crl_file.empty()) {
       const TlsObjects lists("tls_crl_file", files.crl_file);
       out.revocation_lists = lists.revocation_lists();
