@@ -11,31 +11,11 @@ import tempfile
 import unittest
 
 from chronik_process import BUILD, Chronikd, deadline_for, free_ports
-
-SCRIPTS = pathlib.Path(__file__).parents[2] / "packaging/container/kafka"
-READY = "Transitioning from RECOVERY to RUNNING"
-CLEAN = {name: value for name, value in os.environ.items() if not name.startswith(("KAFKA_", "CHRONIK", "NOTIFY_"))}
-
-
-def run(*command: object, env: dict[str, str] | None = None) -> subprocess.CompletedProcess[str]:
-    variables = CLEAN | {"PATH": f"{BUILD / 'bin'}:{os.environ['PATH']}"} | (env or {})
-    return subprocess.run(list(map(str, command)), env=variables, capture_output=True, text=True, check=False,
-                          timeout=deadline_for(60))
-
-
-class Launched(Chronikd):
-    """A broker that has only Kafka's variables, and two listeners."""
-
-    def __init__(self, **settings: str) -> None:
-        super().__init__()
-        self.outside = f"127.0.0.1:{free_ports(1)[0]}"
-        self.env = CLEAN | {f"KAFKA_{name}": value for name, value in {
-            "LISTENERS": f"IN://{self.address},OUT://{self.outside}",
-            "ADVERTISED_LISTENERS": f"IN://{self.address},OUT://{self.outside.replace('127.0.0.1', 'localhost')}",
-            "LISTENER_SECURITY_PROTOCOL_MAP": "IN:PLAINTEXT,OUT:PLAINTEXT", "LOG_DIRS": str(self.data_dir), **settings}.items()}
-
-    def command(self) -> list[str]:
-        return [str(BUILD / "bin/chronik-launch"), "--", "--http-listen", f"{self.host}:{self.http_port}", *self.args]
+from cluster_nodes import ctl, read_records
+from differential.wire import Connection
+from launched import CLEAN, READY, SCRIPTS, Launched, run
+from single_requests import batch_of, create, new_topic, produce
+from topic_configs import described_configs
 
 
 class Launcher(unittest.TestCase):
@@ -124,6 +104,81 @@ class Launcher(unittest.TestCase):
             for address in ("127.0.0.1", "::1"):
                 socket.create_connection((address, port)).close()
 
+    def test_a_listener_without_a_host_serves_both_families_under_the_machines_full_name(self) -> None:
+        broker = Launched()
+        (broker.root / "hosts").write_text("127.0.0.1 localhost\n127.0.0.2 kafka-0.shop.example kafka-0\n")
+        broker.prefix = ["unshare", "-Urmun", "sh", "-ec", (f"ip link set lo up; hostname kafka-0; "
+                                                           f'mount --bind {broker.root}/hosts /etc/hosts; exec "$@"'), "sh"]
+        if "::1" not in run(*broker.prefix, "ip", "address").stdout:
+            self.skipTest("needs user namespaces and IPv6")
+        broker.env |= {"KAFKA_LISTENERS": "IN://:9092", "KAFKA_ADVERTISED_LISTENERS": ""}
+        broker.args.append("--trust-environment")
+        broker.launch()
+        with contextlib.ExitStack() as stack:
+            stack.push(broker)
+            broker.await_log(READY)
+            inside = ["nsenter", "-t", broker.process.pid, "-U", "-n", "--preserve-credentials"]
+            for address in ("127.0.0.1:9092", "[::1]:9092"):
+                self.assertIn("kafka-0.shop.example:9092", self.output(*inside, "kcat", "-L", "-m", 60, "-b", address))
+
+    def test_the_defaults_of_topics_and_the_clusters_id_apply(self) -> None:
+        broker = Launched(LOG_MESSAGE_TIMESTAMP_TYPE="LogAppendTime", LOG_SEGMENT_BYTES="1048576", ZOOKEEPER_CONNECT="z:1",
+                          CREATE_TOPICS="orders:2:1,state:1:1:compact", MESSAGE_MAX_BYTES="2147483647",
+                          SOCKET_REQUEST_MAX_BYTES="2147483647", CONNECTIONS_MAX_IDLE_MS="-1")
+        broker.env |= {"CLUSTER_ID": "MkU3OEVBNTcwNTJENDM2Qk", "KAFKA_LOG_DIRS": f"{broker.data_dir},{broker.root}/second"}
+        with broker, contextlib.closing(Connection(broker.address, deadline_for(30))) as client:
+            metadata = client.ask("Metadata", 9, topics=None)
+            self.assertEqual(metadata["cluster_id"], "MkU3OEVBNTcwNTJENDM2Qk")
+            self.assertEqual({topic["name"]: len(topic["partitions"]) for topic in metadata["topics"]}, {"orders": 2, "state": 1})
+            self.assertEqual(described_configs(client, "state")["cleanup.policy"]["value"], "compact")
+            self.assertEqual(described_configs(client, "orders")["segment.bytes"]["value"], "1048576")
+            create(client, new_topic("late"))
+            self.assertEqual(produce(client, "late", batch_of([[]], timestamp=1))["error_code"], 0)
+            self.assertGreater(read_records(broker.address, "late")[0][1][1], 1)
+            self.assertIn("disk2", ctl(broker, "store", "list").stdout)
+            local = {"CHRONIK_BROKER_DATA_DIR": str(broker.data_dir)}
+            identified = run(SCRIPTS / "kafka-cluster", "cluster-id", "--bootstrap-server", broker.address, env=local)
+            self.assertEqual(identified.stdout, "Cluster ID: MkU3OEVBNTcwNTJENDM2Qk\n", identified.stderr)
+            self.assertIn("LeaderId:", run(SCRIPTS / "kafka-metadata-quorum", "describe", "--status", env=local).stdout)
+            self.output(SCRIPTS / "cub", "kafka-ready", "-b", broker.address, 1, 60)
+            self.assertIn("fewer than 2", run(SCRIPTS / "cub", "kafka-ready", "-b", broker.address, 2, 0).stderr)
+
+    def test_the_files_of_a_cluster_with_zookeeper_give_one_cluster_beside_kafkas_data(self) -> None:
+        nodes = [Chronikd() for _ in range(3)]
+        with contextlib.ExitStack() as stack:
+            for number, node in enumerate(nodes, 1):
+                (node.root / "kafka").mkdir()
+                (node.root / "kafka/meta.properties").touch()
+                # Each has a host of its own, so that the port between nodes is free.
+                node.host = f"127.{node.port // 256}.{node.port % 256}.1"
+                (node.root / "server.properties").write_text(f"broker.id={number}\nzookeeper.connect=z:2181\n"
+                                                             f"listeners=PLAINTEXT://{node.address}\nlog.dirs={node.root}/kafka\n")
+            out = nodes[0].root / "out"
+            translate = ["chronikctl", "config", "from-kafka", *(node.root / "server.properties" for node in nodes), "--out", out]
+            self.output(*translate)
+            self.assertIn("is not empty", run(*translate).stderr)
+            for number, node in enumerate(nodes, 1):
+                node.command = lambda node=node, number=number: [
+                    BUILD / "bin/chronikd", "--config", out / f"node-{number}/chronik.toml", "--http-listen",
+                    f"{node.host}:{node.http_port}", *node.args]
+                node.launch()
+                stack.push(node)
+            expected = {number: node.address for number, node in enumerate(nodes, 1)}
+            nodes[0].await_event(lambda: nodes[0].http("/readyz")[0] == 200, 60, "the first node is ready")
+            nodes[0].await_event(lambda: self.brokers(nodes[0].address) == expected, 60, "all three brokers")
+            self.assertEqual(os.listdir(nodes[0].root / "kafka"), ["meta.properties"])
+
+    def test_no_setting_puts_a_file_into_kafkas_directory(self) -> None:
+        with tempfile.TemporaryDirectory() as folder:
+            kafka = pathlib.Path(folder, "kafka")
+            kafka.mkdir()
+            (kafka / "meta.properties").touch()
+            for variables in ({"CHRONIK_BROKER_DATA_DIR": str(kafka)}, {"CHRONIK_BROKER_DATA_DIR": f"{kafka}/below/it"},
+                              {"CHRONIK_BROKER_DATA_DIR": f"{folder}/own", "CHRONIK_LOG_DIRECTORY": f"{kafka}/log"}):
+                refused = run("chronikd", "--trust-environment", "--listen", "127.0.0.1:0", env=variables)
+                self.assertEqual((refused.returncode, os.listdir(kafka)), (78, ["meta.properties"]))
+                self.assertIn("is a log directory of Apache Kafka", refused.stderr)
+
     def test_a_node_stays_with_its_data(self) -> None:
         with tempfile.TemporaryDirectory() as own, tempfile.TemporaryDirectory() as named:
             for node_in, expected in ((None, named), (own, own), (named, named)):
@@ -132,7 +187,7 @@ class Launcher(unittest.TestCase):
                 printed = run("chronik-launch", "--default-data-dir", own, "--", "--trust-environment", "--print-config",
                               env={"KAFKA_LOG_DIRS": named})
                 self.assertIn(f'data_dir = "{expected}"', printed.stdout, printed.stderr)
-                self.assertEqual("warning: log.dirs" in printed.stderr, expected == own)
+                self.assertEqual("broker.data_dir stays" in printed.stderr, expected == own)
 
     def test_chronikctl_prints_a_valid_configuration_and_a_plain_broker_warns(self) -> None:
         with tempfile.TemporaryDirectory() as folder:

@@ -11,6 +11,11 @@
 namespace chronik::client {
 namespace {
 
+std::istringstream PropertyLines(std::string text) {
+  if (!text.contains('\n')) std::ranges::replace(text, '\r', '\n');
+  return std::istringstream(text);
+}
+
 bool NextPropertyLine(std::istream& in, std::string& line, int& number) {
   if (!std::getline(in, line)) return false;
   if (line.ends_with('\r')) line.pop_back();
@@ -43,6 +48,8 @@ size_t AppendUnicodeEscape(std::string_view text, std::string& out) {
   return pair ? 2 * kUnicodeEscapeSize : kUnicodeEscapeSize;
 }
 
+}  // namespace
+
 std::string WithoutJavaEscapes(std::string_view value) {
   constexpr std::string_view kLetters = "tnrf";
   constexpr std::string_view kMeanings = "\t\n\r\f";
@@ -53,19 +60,38 @@ std::string WithoutJavaEscapes(std::string_view value) {
       continue;
     }
     const bool escaped = value[i] == '\\' && i + 1 < value.size();
+    if (escaped && value[i + 1] == '\n') {  // the line goes on in the next
+      i = std::min(value.find_first_not_of(" \t", i + 2), value.size()) - 1;
+      continue;
+    }
     const size_t letter = escaped ? kLetters.find(value[++i]) : std::string_view::npos;
     out += letter != std::string_view::npos ? kMeanings[letter] : value[i];
   }
   return out;
 }
 
-}  // namespace
+std::vector<Property> ParseJavaProperties(const std::string& text) {
+  constexpr const char* kBlanks = " \t\f";
+  std::vector<Property> properties;
+  std::istringstream in = PropertyLines(text);
+  int number = 0;
+  for (std::string line; NextPropertyLine(in, line, number);) {
+    line.erase(0, line.find_first_not_of(kBlanks));
+    if (line.empty() || line.starts_with('#') || line.starts_with('!')) continue;
+    const int first = number;
+    for (std::string next; IsContinued(line) && NextPropertyLine(in, next, number);) line += '\n' + next;
+    const size_t key_end = std::min(line.find_first_of("=: \t\f"), line.size());
+    size_t value = line.find_first_not_of(kBlanks, key_end);
+    if (value != std::string::npos && (line[value] == '=' || line[value] == ':')) ++value;
+    const std::string literal(config::Trim(std::string_view(line).substr(std::min(value, line.size()))));
+    properties.push_back({first, line.substr(0, key_end), literal, WithoutJavaEscapes(literal)});
+  }
+  return properties;
+}
 
 std::vector<Property> ParseProperties(const std::string& text) {
   std::vector<Property> properties;
-  std::string lines = text;
-  if (lines.find('\n') == std::string::npos) std::ranges::replace(lines, '\r', '\n');
-  std::istringstream in(lines);
+  std::istringstream in = PropertyLines(text);
   int number = 0;
   for (std::string line; NextPropertyLine(in, line, number);) {
     const std::string_view content = config::Trim(line);
@@ -99,7 +125,7 @@ std::map<std::string, std::string> JaasOptions(const std::string& config) {
     std::string value;
     in >> std::quoted(value, first == '\'' ? '\'' : '"');
     if (first != '"' && first != '\'' && value.ends_with(';')) value.pop_back();
-    options.emplace(config::Trim(key), value);
+    options[std::string(config::Trim(key))] = value;
   }
   return options;
 }

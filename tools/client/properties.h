@@ -4,6 +4,7 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace chronik::client {
@@ -17,6 +18,11 @@ struct Property {
 
 // A line without '=' or ':' has an empty key.
 std::vector<Property> ParseProperties(const std::string& text);
+// For a file that only Java reads, in which a blank also ends a key.
+std::vector<Property> ParseJavaProperties(const std::string& text);
+
+// A property's value as Java reads it.
+std::string WithoutJavaEscapes(std::string_view value);
 
 // The options in the value of sasl.jaas.config, by name.
 std::map<std::string, std::string> JaasOptions(const std::string& config);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// `chronikctl config from-kafka`: the configuration that corresponds to the settings of an Apache Kafka broker.
+// `chronikctl config from-kafka`: the configuration that corresponds to the settings of an Apache Kafka broker or
+// cluster.
 #pragma once
 
 #include "tools/ctl/command_kinds.h"

@@ -71,7 +71,10 @@ int64_t DeleteBefore(const Globals& leader, const TopicPartition& partition, int
   request.timeout_ms = leader.timeout_s * 900;
   request.topics.push_back({partition.first, {{partition.second, offset}}});
   const auto result = Ask<protocol::DeleteRecordsResponse>(leader, request).topics.at(0).partitions.at(0);
-  CheckKafka(result.error_code, partition.first + "-" + std::to_string(partition.second));
+  // The response has no field for a reason.
+  const bool forbidden = result.error_code == std::to_underlying(protocol::KafkaError::kPolicyViolation);
+  CheckKafka(result.error_code, partition.first + "-" + std::to_string(partition.second),
+             forbidden ? "the topic is protected, a read-only copy, or its cleanup.policy is not delete" : "");
   return result.low_watermark;
 }
 

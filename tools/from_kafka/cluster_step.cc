@@ -2,157 +2,174 @@
 // Translates the node's id, its peers and the replication defaults.
 #include <algorithm>
 #include <limits>
+#include <optional>
+#include <string>
+#include <vector>
 
 #include "kernel/config/text.h"
+#include "kernel/metadata/config_value.h"
 #include "tools/from_kafka/draft.h"
 
 namespace chronik::from_kafka {
 namespace {
 
-constexpr const char* kNameTheVoters = "list all brokers, and only them, in controller.quorum.voters as ID@HOST:PORT";
+constexpr const char* kNameAllBrokers =
+    "list all brokers, and only them, in controller.quorum.voters as ID@HOST:PORT with a free port, or give all files "
+    "of "
+    "the cluster to `chronikctl config from-kafka`";
 
 std::optional<uint64_t> KafkaNodeId(std::string_view text) {
-  const std::optional<int64_t> id = WholeNumber(text);
+  const std::optional<int64_t> id = metadata::ParseConfigInteger(text);
   if (!id || *id < 0 || *id > std::numeric_limits<int32_t>::max()) return std::nullopt;
   return static_cast<uint64_t>(*id);
 }
 
-std::vector<config::Peer> Voters(Draft& draft, const Setting* setting) {
+const Setting* IdSetting(const Draft& draft) {
+  const Setting* const node_id = draft.settings.Find("node.id");
+  return node_id != nullptr ? node_id : draft.settings.Find("broker.id");
+}
+
+const Setting* VotersSetting(const Draft& draft) {
+  const Setting* const voters = draft.settings.Find("controller.quorum.voters");
+  return voters != nullptr ? voters : draft.settings.Find("initial.controllers");
+}
+
+// ID@HOST:PORT, which the first controllers of a dynamic quorum follow with :DIRECTORY_ID.
+std::optional<config::Peer> ParseVoter(const std::string& item, bool with_directory) {
+  const size_t at = item.find('@');
+  if (at == std::string::npos) return std::nullopt;
+  const std::optional<uint64_t> id = KafkaNodeId(item.substr(0, at));
+  std::string text = item.substr(at + 1);
+  if (with_directory) text = text.substr(0, text.rfind(':'));
+  const auto address = config::ParseHostPort(text.starts_with(':') ? "localhost" + text : text);
+  // A peer needs an address for clients too, but named listeners advertise their own.
+  return id && address.ok() ? std::optional(config::Peer{*id, *address, *address, "", ""}) : std::nullopt;
+}
+
+// Brokers that find each other in ZooKeeper or by a dynamic quorum would each found a cluster of their own.
+void CheckAlone(Draft& draft, uint64_t id) {
+  const std::string why =
+      std::string("suggests several brokers, which cannot find each other here; ") + kNameAllBrokers;
+  const Setting* const servers = draft.settings.Find("controller.quorum.bootstrap.servers");
+  if (servers != nullptr && Items(servers->value).size() > 1) draft.Refuse(servers, why);
+  draft.Refuse(draft.settings.Find("no.initial.controllers"), why);
+  if (draft.settings.Find("zookeeper.connect") == nullptr && servers == nullptr) return;
+  const Setting* const factor = draft.settings.Find("offsets.topic.replication.factor");
+  if (factor != nullptr && metadata::ParseConfigInteger(factor->value).value_or(1) > 1)
+    draft.Refuse(factor, Printable(factor->value) + ' ' + why);
+  // Larger ids, such as 1001, are common for a single broker.
+  if (id >= 2 && id <= 9) draft.Refuse(IdSetting(draft), std::to_string(id) + ' ' + why);
+}
+
+// A container sees only its own settings, and those name the other brokers only if each is a controller too.
+void CheckKnowsCluster(Draft& draft, const std::vector<config::Peer>& voters, std::optional<uint64_t> id) {
+  const Setting* const roles = draft.settings.Find("process.roles");
+  if (roles != nullptr && (!HasRole(draft, "broker") || !HasRole(draft, "controller"))) {
+    draft.Refuse(roles, Quoted(roles->value) + " is not broker,controller, and every node of chronik is both; remove " +
+                            "the controllers, and " + kNameAllBrokers);
+  } else if (voters.empty()) {
+    CheckAlone(draft, id.value_or(1));
+  } else if (!id && voters.size() > 1) {
+    draft.Refuse(VotersSetting(draft), "needs node.id");
+  } else if (id && std::ranges::count(voters, *id, &config::Peer::id) == 0) {
+    draft.Refuse(VotersSetting(draft), "lacks this node, " + std::to_string(*id) + "; " + kNameAllBrokers);
+  }
+}
+
+// chronik has no node 0. All nodes have the same peers, and so choose the same substitute.
+uint64_t SubstituteForZero(const std::vector<config::Peer>& peers) {
+  uint64_t id = 1;
+  while (std::ranges::count(peers, id, &config::Peer::id) != 0) ++id;
+  return id;
+}
+
+// The port of Kafka's controllers carries the traffic between nodes.
+void TranslatePeers(Draft& draft, const std::vector<config::Peer>& peers, const config::Peer& self) {
+  config::HostPort listen{"0.0.0.0", self.rpc_address.port};
+  if (!draft.controller_listeners.empty()) listen = draft.controller_listeners.front().listen;
+  draft.values["cluster.enabled"] = true;
+  draft.values["cluster.peers.nodes"] = peers;
+  draft.values["broker.rpc_listen"] = draft.place ? draft.place->rpc_listen : listen;
+  draft.nodes = peers.size();
+  draft.Note(Outcome::kTranslated, VotersSetting(draft), "cluster.peers.nodes");
+}
+
+}  // namespace
+
+bool HasRole(const Draft& draft, const std::string& role) {
+  const Setting* const roles = draft.settings.Find("process.roles");
+  return roles != nullptr ? std::ranges::count(Items(config::ToLower(roles->value)), role) != 0 : role == "broker";
+}
+
+std::optional<uint64_t> NodeIdOf(Draft& draft) {
+  const Setting* const setting = IdSetting(draft);
+  // With -1, ZooKeeper hands out an id.
+  if (setting == nullptr || setting->value == "-1") return std::nullopt;
+  const std::optional<uint64_t> id = KafkaNodeId(setting->value);
+  if (!id) draft.Refuse(setting, Quoted(setting->value) + " is not a node id");
+  return id;
+}
+
+std::vector<config::Peer> VotersOf(Draft& draft) {
+  const Setting* const setting = VotersSetting(draft);
   std::vector<config::Peer> voters;
   if (setting == nullptr) return voters;
   for (const std::string& item : Items(setting->value)) {
-    const size_t at = item.find('@');
-    const std::optional<uint64_t> id = KafkaNodeId(item.substr(0, at));
-    const auto address = config::ParseHostPort(at != std::string::npos ? item.substr(at + 1) : "");
-    if (!id || !address.ok() || std::ranges::count(voters, *id, &config::Peer::id) != 0) {
-      draft.Refuse(setting, Quoted(item) + " is not ID@HOST:PORT with an id of its own");
+    const std::optional<config::Peer> voter = ParseVoter(item, setting->name == "initial.controllers");
+    if (voter && std::ranges::count(voters, voter->id, &config::Peer::id) == 0) {
+      voters.push_back(*voter);
     } else {
-      // A peer needs an address for clients too, but named listeners advertise their own.
-      voters.push_back({*id, *address, *address, "", ""});
+      draft.Refuse(setting, Quoted(item) + " is not ID@HOST:PORT with an id of its own");
     }
   }
   return voters;
 }
 
-void CheckRoles(Draft& draft) {
-  const Setting* const setting = draft.settings.Take("process.roles");
-  if (setting == nullptr) return;
-  std::vector<std::string> roles = Items(config::ToLower(setting->value));
-  std::ranges::sort(roles);
-  if (roles == std::vector<std::string>{"broker", "controller"}) {
-    draft.Note(Outcome::kNeedless, setting);
-    return;
-  }
-  draft.Refuse(setting, Quoted(setting->value) + " is not broker,controller, and every node of chronik is both; " +
-                            "remove the controllers, and " + kNameTheVoters);
-}
+void TranslateIdentity(Draft& draft) {
+  for (const char* name :
+       {"node.id", "broker.id", "process.roles", "controller.quorum.voters", "initial.controllers",
+        "no.initial.controllers", "controller.quorum.bootstrap.servers", "inter.broker.listener.name",
+        "security.inter.broker.protocol", "sasl.mechanism.inter.broker.protocol", "sasl.mechanism.controller.protocol"})
+    draft.Note(Outcome::kNeedless, draft.settings.Take(name));
+  const std::optional<uint64_t> given = NodeIdOf(draft);
+  std::vector<config::Peer> peers = draft.place ? draft.place->peers : VotersOf(draft);
+  if (!draft.place) CheckKnowsCluster(draft, peers, given);
 
-// Brokers that find each other in ZooKeeper or by a dynamic quorum would each found a cluster of their own.
-void CheckAlone(Draft& draft, const Setting* id_setting, uint64_t id) {
-  const std::string why = std::string("suggests several brokers, which cannot find each other here; ") + kNameTheVoters;
-  const Setting* const servers = draft.settings.Find("controller.quorum.bootstrap.servers");
-  if (servers != nullptr && Items(servers->value).size() > 1) draft.Refuse(servers, why);
-  const Setting* const zookeeper = draft.settings.Take("zookeeper.connect");
-  if (zookeeper == nullptr && servers == nullptr) return;
-  draft.Note(Outcome::kDiffers, zookeeper, "ZooKeeper is not used: this node is a cluster of one");
-  for (const char* name : {"offsets.topic.replication.factor", "default.replication.factor"}) {
-    const Setting* const factor = draft.settings.Find(name);
-    if (factor != nullptr && WholeNumber(factor->value).value_or(1) > 1)
-      draft.Refuse(factor, factor->value + ' ' + why);
-  }
-  // Larger ids, such as 1001, are common for a single broker.
-  if (id >= 2 && id <= 9) draft.Refuse(id_setting, std::to_string(id) + ' ' + why);
-}
-
-// Nodes have a transport of their own, which has to be protected if Kafka's traffic between brokers was.
-void CheckProtectionBetweenNodes(Draft& draft, bool clustered) {
-  const Setting* const name = draft.settings.Take("inter.broker.listener.name");
-  const Setting* const protocol = draft.settings.Take("security.inter.broker.protocol");
-  for (const Setting* setting : {name, protocol}) draft.Note(Outcome::kNeedless, setting);
-  const auto tls = draft.inputs.environment.find("CHRONIK_PLUGINS_TRANSPORT_TLS");
-  if (!clustered || (tls != draft.inputs.environment.end() && tls->second == "required")) return;
-  const std::string why =
-      "protects the traffic between nodes; for that, set CHRONIK_PLUGINS_TRANSPORT_TLS=required and "
-      "CHRONIK_PLUGINS_TRANSPORT_SECRET_FILE";
-  if (protocol != nullptr && config::ToLower(protocol->value) != "plaintext") draft.Refuse(protocol, why);
-  std::vector<config::Listener> internal = draft.controller_listeners;
-  for (const config::Listener& listener : draft.listeners) {
-    if (name != nullptr && config::ToLower(name->value) == config::ToLower(listener.name)) internal.push_back(listener);
-  }
-  for (const config::Listener& listener : internal) {
-    const Setting whole{"", "", "listener " + listener.name};
-    if (listener.tls() || listener.sasl()) draft.Refuse(&whole, why);
-  }
-}
-
-// Kafka's defaults are one replica and one in sync; chronik's are three and two.
-void TranslateReplication(Draft& draft, size_t nodes) {
-  const int64_t in_sync = draft.NumberOr("cluster.min_insync_replicas", 1);
-  const int64_t wanted = draft.NumberOr("cluster.replication_factor", 1);
-  const int64_t replicas = std::max(wanted, in_sync);
-  draft.values["cluster.min_insync_replicas"] = in_sync;
-  draft.values["cluster.replication_factor"] = replicas;
-  const Setting* const cause =
-      draft.settings.Find(replicas > wanted ? "min.insync.replicas" : "default.replication.factor");
-  if (replicas == 1) return;
-  if (nodes <= 1) {
-    draft.Note(Outcome::kDiffers, cause, "a single node keeps one replica");
-    return;
-  }
-  if (replicas > wanted)
-    draft.Note(Outcome::kDiffers, cause, "raises cluster.replication_factor to " + std::to_string(replicas));
-  if (replicas == 2)
-    draft.Note(Outcome::kDiffers, cause,
-               nodes >= 3 ? "topics get three replicas, because two tolerate no failure here"
-                          : "two replicas tolerate no failure here; add a third node");
-}
-
-// The port of Kafka's controllers carries the traffic between nodes.
-void TranslatePeers(Draft& draft, const std::vector<config::Peer>& peers, const config::Peer& self) {
-  draft.values["cluster.enabled"] = true;
-  draft.values["cluster.peers.nodes"] = peers;
-  draft.values["broker.rpc_listen"] = draft.controller_listeners.empty()
-                                          ? config::HostPort{"0.0.0.0", self.rpc_address.port}
-                                          : draft.controller_listeners.front().listen;
-}
-
-}  // namespace
-
-void TranslateCluster(Draft& draft) {
-  CheckRoles(draft);
-  const Setting* const voting = draft.settings.Take("controller.quorum.voters");
-  std::vector<config::Peer> peers = Voters(draft, voting);
-  const Setting* const node_id = draft.settings.Take("node.id");
-  const Setting* const broker_id = draft.settings.Take("broker.id");
-  const Setting* const id_setting = node_id != nullptr ? node_id : broker_id;
-  if (node_id != nullptr) draft.Note(Outcome::kNeedless, broker_id);
-  // With -1, ZooKeeper hands out an id.
-  const bool has_id = id_setting != nullptr && id_setting->value != "-1";
-  const std::optional<uint64_t> given = has_id ? KafkaNodeId(id_setting->value) : std::nullopt;
-  if (has_id && !given) draft.Refuse(id_setting, Quoted(id_setting->value) + " is not a node id");
-  if (!has_id && peers.size() > 1) draft.Refuse(voting, "needs node.id");
-  uint64_t id = given.value_or(peers.empty() ? 1 : peers.front().id);
-  const auto self = std::ranges::find(peers, id, &config::Peer::id);
-  if (peers.empty()) CheckAlone(draft, id_setting, id);
-  if (!peers.empty() && self == peers.end())
-    draft.Refuse(voting, "lacks this node, " + std::to_string(id) + "; " + kNameTheVoters);
-
-  // chronik has no node 0. All nodes have the same voters, and so choose the same substitute.
-  uint64_t substitute = 1;
-  while (std::ranges::count(peers, substitute, &config::Peer::id) != 0) ++substitute;
-  if (const auto zero = std::ranges::find(peers, uint64_t{0}, &config::Peer::id); zero != peers.end() || id == 0) {
-    if (zero != peers.end()) zero->id = substitute;
-    draft.Note(Outcome::kDiffers, id == 0 && has_id ? id_setting : voting,
-               "node ids begin at 1, so clients see node 0 as broker " + std::to_string(substitute));
-    if (id == 0) id = substitute;
-  }
+  const uint64_t substitute = SubstituteForZero(peers);
+  for (config::Peer& peer : peers) peer.id = peer.id == 0 ? substitute : peer.id;
+  const uint64_t id = given == 0U ? substitute : given.value_or(peers.empty() ? 1 : peers.front().id);
   draft.values["cluster.node_id"] = draft.result.node_id = static_cast<int64_t>(id);
-  draft.Note(Outcome::kTranslated, id_setting, "cluster.node_id");
-  const bool clustered = peers.size() > 1 && self != peers.end();
-  if (clustered) TranslatePeers(draft, peers, *self);
-  draft.Note(clustered ? Outcome::kTranslated : Outcome::kNeedless, voting, clustered ? "cluster.peers.nodes" : "");
-  CheckProtectionBetweenNodes(draft, clustered);
-  TranslateReplication(draft, peers.size());
+  draft.Note(Outcome::kTranslated, IdSetting(draft),
+             given == 0U ? "cluster.node_id; ids begin at 1, so clients see node 0 as broker " + std::to_string(id)
+                         : "cluster.node_id");
+  const auto self = std::ranges::find(peers, id, &config::Peer::id);
+  if (peers.size() > 1 && self != peers.end()) TranslatePeers(draft, peers, *self);
+  // A single replica is never out of sync.
+  if (draft.nodes == 1) draft.Note(Outcome::kNeedless, draft.settings.Take("unclean.leader.election.enable"));
+}
+
+// Kafka's default of one replica would lose records with any disk, so a cluster that can have three gets them.
+void TranslateReplication(Draft& draft) {
+  constexpr int64_t kSafeReplicas = 3;
+  const auto nodes = static_cast<int64_t>(draft.nodes);
+  const int64_t in_sync =
+      std::get<int64_t>(draft.values.try_emplace("cluster.min_insync_replicas", int64_t{1}).first->second);
+  const int64_t wanted = std::get<int64_t>(
+      draft.values.try_emplace("cluster.replication_factor", nodes >= kSafeReplicas ? kSafeReplicas : 1).first->second);
+  const Setting* const factor = draft.settings.Find("default.replication.factor");
+  if (wanted > nodes) {
+    draft.Refuse(factor, std::to_string(wanted) + " needs as many brokers, and the settings name " +
+                             std::to_string(nodes) + "; lower it, or " + kNameAllBrokers);
+  } else if (wanted == 2 && nodes >= kSafeReplicas) {
+    draft.Note(Outcome::kTranslated, factor, "three replicas, because two tolerate no failure here");
+  }
+  // chronik wants a default factor that is at least the default minimum. Kafka caps the minimum at each topic's factor.
+  const int64_t possible = std::min(in_sync, nodes);
+  draft.values["cluster.min_insync_replicas"] = possible;
+  if (possible <= wanted) return;
+  draft.values["cluster.replication_factor"] = possible;
+  draft.Note(Outcome::kTranslated, draft.settings.Find("min.insync.replicas"),
+             "cluster.replication_factor, which it raises to " + std::to_string(possible));
 }
 
 }  // namespace chronik::from_kafka

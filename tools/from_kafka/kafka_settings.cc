@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/from_kafka/kafka_settings.h"
 
+#include <chronik/sdk/secret_file.h>
+
 #include <algorithm>
-#include <charconv>
+#include <cctype>
 
 #include "kernel/config/environment.h"
 #include "kernel/config/text.h"
@@ -16,21 +18,34 @@ constexpr std::string_view kBitnamiPrefix = "KAFKA_CFG_";
 
 // As in Kafka's images, one underscore stands for a dot, two for an underscore, and three for a hyphen.
 std::string NameOfVariable(std::string_view variable) {
-  variable.remove_prefix(variable.starts_with(kBitnamiPrefix) ? kBitnamiPrefix.size() : kVariablePrefix.size());
+  const bool bitnami = variable.starts_with(kBitnamiPrefix);
+  variable.remove_prefix(bitnami ? kBitnamiPrefix.size() : kVariablePrefix.size());
   std::string name;
   while (!variable.empty()) {
     const size_t underscores = std::min({variable.find_first_not_of('_'), variable.size(), size_t{3}});
     name += underscores == 0 ? variable.front() : std::string_view("._-")[underscores - 1];
     variable.remove_prefix(std::max(underscores, size_t{1}));
   }
-  return config::ToLower(name);
+  name = config::ToLower(name);
+  // Bitnami's image keeps the underscore of a listener that is named after its protocol.
+  constexpr std::string_view kSaslListener = "listener.name.sasl";
+  if (bitnami && (name.starts_with("listener.name.sasl.ssl.") || name.starts_with("listener.name.sasl.plaintext.")))
+    name[kSaslListener.size()] = '_';
+  return name;
 }
 
-// Compose's list syntax and `docker run --env-file` leave the quotes in a value.
-std::string_view Unquoted(std::string_view value) {
-  value = config::Trim(value);
-  const bool quoted = value.size() >= 2 && value.front() == value.back() && (value[0] == '"' || value[0] == '\'');
-  return quoted ? config::Trim(value.substr(1, value.size() - 2)) : value;
+// The images write each variable into a properties file, so its backslashes are escapes.
+Setting OfVariable(const std::string& variable, const std::string& value, std::string where) {
+  std::string name = NameOfVariable(variable);
+  const std::string literal(name.contains("password") ? config::Trim(value) : Unquoted(value));
+  return {std::move(name), client::WithoutJavaEscapes(literal), std::move(where), literal};
+}
+
+// A line that Kafka takes for an unknown key may be the rest of a secret.
+bool LooksLikeKey(const std::string& key) {
+  const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '.' || c == '_' || c == '-'; };
+  return key.starts_with(kVariablePrefix) || key == "listeners" || key == "port" ||
+         (key.contains('.') && std::ranges::all_of(key, fits));
 }
 
 }  // namespace
@@ -40,9 +55,15 @@ KafkaSettings::KafkaSettings(const Inputs& inputs, std::vector<Finding>& finding
   for (const bool bitnami : {false, true}) {
     for (const auto& [variable, value] : inputs.environment) {
       if (!variable.starts_with(kVariablePrefix) || variable.starts_with(kBitnamiPrefix) != bitnami) continue;
+      of_bitnami_ = of_bitnami_ || bitnami;
       if (!config::IsKubernetesServiceLink(variable, value))
-        Add(NameOfVariable(variable), value, Printable(variable), findings);
+        Add(OfVariable(variable, value, Printable(variable)), findings);
     }
+  }
+  for (const std::string& pair : inputs.overrides) {
+    const std::string key = pair.substr(0, pair.find('='));
+    const std::string value = pair.substr(std::min(key.size() + 1, pair.size()));
+    Add({key, value, "--override " + Printable(key), value}, findings);
   }
   // An export that has failed must not start an open broker.
   if (!inputs.properties_path.empty() && settings_.empty() && findings.empty())
@@ -50,34 +71,34 @@ KafkaSettings::KafkaSettings(const Inputs& inputs, std::vector<Finding>& finding
 }
 
 void KafkaSettings::ReadProperties(const Inputs& inputs, std::vector<Finding>& findings) {
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   const std::string path = Printable(inputs.properties_path);
-  std::string text = inputs.properties;
+  const std::string text = sdk::PlainText(inputs.properties);
   if (text.contains('\0')) {
     findings.push_back({Outcome::kRefused, path, "is UTF-16 or no text; save it as UTF-8"});
     return;
   }
-  if (text.starts_with(kByteOrderMark)) text.erase(0, kByteOrderMark.size());
-  for (const client::Property& property : client::ParseProperties(text)) {
-    const std::string line = path + ':' + std::to_string(property.line);
+  for (const client::Property& property : client::ParseJavaProperties(text)) {
     const std::string& key = property.key;
-    // A key with other characters may be part of a secret, or a security setting that would go unrecognized.
-    if (key.empty() || !std::ranges::all_of(key, [](char c) { return c > ' ' && c <= '~' && c != '"'; })) {
-      findings.push_back({Outcome::kRefused, line, "is not KEY=VALUE with a key in ASCII"});
+    std::string where = path + ':' + std::to_string(property.line);
+    // An invisible character may hide a security setting.
+    if (!std::ranges::all_of(key, [](char c) { return c > ' ' && c <= '~' && c != '"'; })) {
+      findings.push_back({Outcome::kRefused, where, "is not KEY=VALUE with a key in ASCII"});
       continue;
     }
-    Add(key.starts_with(kVariablePrefix) ? NameOfVariable(key) : config::ToLower(key), property.java,
-        std::string(line).append(": ").append(key), findings);
+    if (LooksLikeKey(key)) where += ": " + key;
+    of_bitnami_ = of_bitnami_ || key.starts_with(kBitnamiPrefix);
+    Add(key.starts_with(kVariablePrefix)
+            ? OfVariable(key, property.literal, where)
+            : Setting{key, std::string(config::Trim(property.java)), where, property.literal},
+        findings);
   }
 }
 
-void KafkaSettings::Add(const std::string& name, std::string_view value, const std::string& where,
-                        std::vector<Finding>& findings) {
-  value = Unquoted(value);
-  if (const Setting* earlier = Find(name); earlier != nullptr && earlier->value != value)
-    findings.push_back({Outcome::kDiffers, earlier->where, "is overridden by " + where});
-  settings_.erase(name);
-  if (!value.empty()) settings_[name] = {name, std::string(value), where};
+void KafkaSettings::Add(Setting setting, std::vector<Finding>& findings) {
+  if (const Setting* const earlier = Find(setting.name)) findings.push_back({Outcome::kNeedless, earlier->where, ""});
+  settings_.erase(setting.name);
+  // An empty policy keeps all records. Any other empty value is Kafka's default, or an error there.
+  if (!setting.value.empty() || setting.name == "log.cleanup.policy") Imply(std::move(setting));
 }
 
 const Setting* KafkaSettings::Find(const std::string& name) const {
@@ -108,19 +129,15 @@ std::vector<std::string> Items(std::string_view list, char separator) {
   return items;
 }
 
-std::optional<int64_t> WholeNumber(std::string_view text) {
-  int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
+std::string_view Unquoted(std::string_view value) {
+  value = config::Trim(value);
+  const bool quoted = value.size() >= 2 && value.front() == value.back() && (value[0] == '"' || value[0] == '\'');
+  return quoted ? config::Trim(value.substr(1, value.size() - 2)) : value;
 }
 
-std::string Printable(std::string_view text) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
+std::string Joined(const std::vector<std::string>& items, const char* separator) {
   std::string out;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    out += byte >= ' ' && byte <= '~' ? std::string{c} : std::string{'\\', 'x', kDigits[byte / 16], kDigits[byte % 16]};
-  }
+  for (const std::string& item : items) out.append(out.empty() ? "" : separator).append(item);
   return out;
 }
 

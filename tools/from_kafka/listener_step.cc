@@ -47,24 +47,31 @@ std::vector<Endpoint> Endpoints(Draft& draft, const Setting* setting) {
   return endpoints;
 }
 
-// Before Kafka 3.0, a host and a port could stand for advertised.listeners.
-std::vector<Endpoint> AdvertisedEndpoints(Draft& draft) {
-  const Setting* const list = draft.settings.Take("advertised.listeners");
-  if (list != nullptr || draft.settings.Find("advertised.host.name") == nullptr) return Endpoints(draft, list);
-  Setting joined = *draft.settings.Take("advertised.host.name");
-  const Setting* const port = draft.settings.Take("advertised.port");
-  joined.value = "PLAINTEXT://" + joined.value + ':' + (port != nullptr ? port->value : "9092");
+// Before Kafka 3.0, a host and a port could stand for a list with one plain listener. `prefix` is "advertised." or
+// empty.
+std::vector<Endpoint> FormerEndpoint(Draft& draft, const std::string& prefix, uint16_t default_port) {
+  const Setting* const host = draft.settings.Take(prefix + "host.name");
+  const Setting* const port = draft.settings.Take(prefix + "port");
+  if (host == nullptr && port == nullptr) return {};
+  Setting joined = host != nullptr ? *host : *port;
+  joined.value = "PLAINTEXT://" + (host != nullptr ? host->value : "") + ':' +
+                 (port != nullptr ? port->value : std::to_string(default_port));
   draft.Note(Outcome::kTranslated, port, "broker.listeners");
   return Endpoints(draft, &joined);
 }
 
-// Without `listeners`, Kafka's images listen at the advertised ports.
-std::vector<Endpoint> BoundEndpoints(Draft& draft, const std::vector<Endpoint>& advertised) {
+// Without `listeners`, the images of Apache and Confluent listen at the advertised ports, and Kafka itself at 9092.
+std::vector<Endpoint> BoundEndpoints(Draft& draft, std::vector<Endpoint> advertised) {
+  constexpr uint16_t kDefaultPort = 9092;
   if (const Setting* list = draft.settings.Take("listeners")) return Endpoints(draft, list);
-  if (draft.settings.Find("advertised.listeners") == nullptr) return {{"PLAINTEXT", {kAnyHost, 9092}}};
-  std::vector<Endpoint> bound = advertised;
-  for (Endpoint& endpoint : bound) endpoint.address.host = kAnyHost;
-  return bound;
+  const bool by_image = draft.inputs.environment.contains("KAFKA_ADVERTISED_LISTENERS") && !draft.settings.of_bitnami();
+  const auto is_named = [](const Endpoint& endpoint) { return endpoint.name != "PLAINTEXT"; };
+  if (!advertised.empty() && (by_image || std::ranges::any_of(advertised, is_named))) {
+    for (Endpoint& endpoint : advertised) endpoint.address.host = kAnyHost;
+    return advertised;
+  }
+  const std::vector<Endpoint> former = FormerEndpoint(draft, "", kDefaultPort);
+  return former.empty() ? std::vector<Endpoint>{{"PLAINTEXT", {kAnyHost, kDefaultPort}}} : former;
 }
 
 std::map<std::string, std::string> Protocols(Draft& draft) {
@@ -80,11 +87,22 @@ std::map<std::string, std::string> Protocols(Draft& draft) {
   return protocols;
 }
 
+void AdvertiseOwnName(Draft& draft, config::Listener& listener) {
+  listener.advertised.host = draft.inputs.host_name();
+  if (!listener.advertised.host.empty()) return;
+  draft.Refuse("listener " + listener.name,
+               "advertises the name of its machine, which is not known here; put it into advertised.listeners, or "
+               "for a single file say --host");
+}
+
 }  // namespace
 
 void TranslateListeners(Draft& draft) {
-  const std::vector<Endpoint> advertised = AdvertisedEndpoints(draft);
+  std::vector<Endpoint> advertised = Endpoints(draft, draft.settings.Take("advertised.listeners"));
   const std::vector<Endpoint> bound = BoundEndpoints(draft, advertised);
+  const auto plain = std::ranges::find(bound, "PLAINTEXT", &Endpoint::name);
+  if (advertised.empty() && plain != bound.end())
+    advertised = FormerEndpoint(draft, "advertised.", plain->address.port);
   std::map<std::string, std::string> protocols = Protocols(draft);
   const Setting* const named = draft.settings.Take("controller.listener.names");
   const std::vector<std::string> controllers = Items(named != nullptr ? Upper(named->value) : "CONTROLLER");
@@ -100,16 +118,28 @@ void TranslateListeners(Draft& draft) {
     const auto told = std::ranges::find(advertised, name, &Endpoint::name);
     config::Listener listener{name, address, told != advertised.end() ? told->address : address,
                               config::ToLower(protocols[name])};
-    if (listener.advertised.IsWildcard()) listener.advertised.host = draft.inputs.host_name;
-    if (IsProtocol(name) && protocols[name] != name)
-      draft.Refuse(source, "the listener " + name + " has the protocol " + protocols[name] + "; give it another name");
+    if (listener.advertised.IsWildcard() && !controller) AdvertiseOwnName(draft, listener);
     (controller ? draft.controller_listeners : draft.listeners).push_back(std::move(listener));
   }
   for (const Endpoint& endpoint : advertised) {
     if (std::ranges::count(bound, endpoint.name, &Endpoint::name) == 0)
       draft.Refuse(advertising, "the listener " + endpoint.name + " is not among `listeners`");
   }
-  if (draft.listeners.empty()) draft.Refuse(source, "has no listener for clients");
+  if (draft.listeners.empty() && HasRole(draft, "broker")) draft.Refuse(source, "has no listener for clients");
+}
+
+// Until now, the listeners had to keep the names by which Kafka's settings know them.
+void FinishListeners(Draft& draft) {
+  const bool only_ipv4 = std::ranges::any_of(draft.inputs.environment, [](const auto& variable) {
+    return variable.second.contains("-Djava.net.preferIPv4Stack=true");
+  });
+  for (config::Listener& listener : draft.listeners) {
+    // Java serves both families at the wildcard address.
+    if (listener.listen.host == kAnyHost && !only_ipv4) listener.listen.host = "::";
+    // chronik refuses a name that is that of another protocol.
+    if (IsProtocol(listener.name) && listener.name != Upper(listener.protocol))
+      listener.name += "_AS_" + Upper(listener.protocol);
+  }
 }
 
 }  // namespace chronik::from_kafka

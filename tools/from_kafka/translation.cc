@@ -2,87 +2,37 @@
 #include "tools/from_kafka/translation.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "kernel/config/kafka_names.h"
+#include "kernel/config/keyless_settings.h"
+#include "kernel/config/loader.h"
+#include "kernel/config/node_value.h"
 #include "kernel/config/schema.h"
-#include "kernel/config/text.h"
 #include "tools/from_kafka/draft.h"
 
 namespace chronik::from_kafka {
 namespace {
 
-void TranslateDirectories(Draft& draft) {
-  std::vector<std::string>& directories = draft.result.kafka_directories;
-  const Setting* const several = draft.settings.Take("log.dirs");
-  const Setting* const one = draft.settings.Take("log.dir");
-  const Setting* const setting = several != nullptr ? several : one;
-  if (several != nullptr) draft.Note(Outcome::kNeedless, one);
-  if (setting != nullptr) {
-    directories = Items(setting->value);
-    draft.Set(setting, "broker.data_dir", directories.empty() ? "" : directories.front());
-  } else if (!draft.inputs.default_data_dir.empty()) {
-    directories = {draft.inputs.default_data_dir};
-    draft.values["broker.data_dir"] = draft.inputs.default_data_dir;
-  }
-  if (directories.size() > 1)
-    draft.Note(Outcome::kDiffers, setting, "only the first is used; further disks are [[stores]]");
-  if (const Setting* metadata = draft.settings.Take("metadata.log.dir")) {
-    directories.push_back(metadata->value);
-    draft.Note(Outcome::kDiffers, metadata, "is not applied: the metadata is in broker.data_dir");
-  }
-}
-
-// chronik requires each of these limits to be within the next. In Kafka too, no batch is larger than a request.
-void FitSizes(Draft& draft) {
-  const auto size = [&draft](const std::string& key) {
-    const config::OptionSpec& spec = SpecOf(key);
-    return draft.NumberOr(key, std::get<int64_t>(*config::ParseValue(spec, spec.default_text.value_or(""))));
-  };
-  const int64_t request = size("broker.socket_request_max_bytes");
-  if (size("broker.message_max_bytes") > request) {
-    draft.values["broker.message_max_bytes"] = request;
-    draft.Note(Outcome::kDiffers, draft.settings.Find("message.max.bytes"),
-               "is lowered to socket.request.max.bytes, " + std::to_string(request));
-  }
-  for (const char* key : {"broker.max_request_memory_per_connection", "broker.max_request_memory"}) {
-    if (size(key) < request) draft.values[key] = request;
-  }
-}
-
-void TranslateGroupProtocols(Draft& draft) {
-  const Setting* const setting = draft.settings.Take("group.coordinator.rebalance.protocols");
-  if (setting == nullptr) return;
-  const std::vector<std::string> protocols = Items(config::ToLower(setting->value));
-  draft.Set(setting, "groups.consumer_protocol", std::ranges::count(protocols, "consumer") != 0 ? "true" : "false");
-  if (std::ranges::count(protocols, "streams") == 0) draft.Set(setting, "streams.enabled", "false");
-}
-
-// Topics that rely on a default of compaction would lose their records to retention.
-void CheckCleanupPolicy(Draft& draft) {
-  const Setting* const setting = draft.settings.Take("log.cleanup.policy");
-  if (setting == nullptr) return;
-  if (config::ToLower(setting->value) == "delete") {
-    draft.Note(Outcome::kNeedless, setting);
-    return;
-  }
-  draft.Refuse(setting,
-               Quoted(setting->value) + " cannot be the default; remove it, and set cleanup.policy on each topic");
-}
-
-void ReportClusterId(Draft& draft) {
-  const std::string text = "is not applied: the cluster chooses its own id";
-  for (const char* name : {"cluster.id", "kraft.cluster.id"})
-    draft.Note(Outcome::kDiffers, draft.settings.Take(name), text);
-  if (draft.inputs.environment.contains("CLUSTER_ID"))
-    draft.result.findings.push_back({Outcome::kDiffers, "CLUSTER_ID", text});
-}
-
 // Applications' variables, such as KAFKA_BOOTSTRAP_SERVERS, are no reason to translate.
 bool HasBrokerSettings(const Draft& draft) {
   const config::KafkaNames known = config::KafkaNamesOf(config::ProgramSchema().options());
   return !draft.inputs.properties_path.empty() || draft.settings.Find("advertised.host.name") != nullptr ||
-         std::ranges::any_of(draft.settings.Remaining(),
-                             [&known](const Setting* setting) { return known.contains(setting->name); });
+         std::ranges::any_of(draft.settings.Remaining(), [&known](const Setting* setting) {
+           const config::KeylessSettings* const row = config::FindKeylessSetting(setting->name);
+           const bool is_fixed = row != nullptr && row->kind == config::KeylessSettings::Kind::kFixed;
+           return config::IsOnlyOfBrokers(known, setting->name) || (is_fixed && !setting->name.starts_with("ssl."));
+         });
+}
+
+// The broker applies its rules across keys when it starts. A file that is written for later has to pass them now.
+void CheckAcrossKeys(Draft& draft) {
+  config::Inputs inputs;
+  inputs.files = {{"chronik.toml", draft.KernelToml()}};
+  const Result<config::Config> loaded = config::Loader(std::move(inputs), config::ProgramSchema()).Finish();
+  if (loaded.ok()) return;
+  for (const std::string& problem : Items(loaded.error().message, '\n'))
+    draft.Refuse("the translation", Printable(problem.substr(problem.find(": ") + 2)));
 }
 
 }  // namespace
@@ -93,12 +43,11 @@ std::vector<std::string> Translation::Report() const {
   std::vector<std::string> lines;
   const auto add = [&](Outcome outcome, const std::string& label, const std::string& separator) {
     for (const Finding& finding : findings) {
-      // A setting that is refused or differs is not also listed as translated.
       const auto outweighs = [&](const Finding& other) {
         return other.subject == finding.subject && other.outcome > outcome;
       };
       if (finding.outcome != outcome || std::ranges::any_of(findings, outweighs)) continue;
-      if (outcome == Outcome::kNeedless && !lines.empty() && lines.back().starts_with(label)) {
+      if (separator.empty() && !lines.empty() && lines.back().starts_with(label)) {
         lines.back() += ", " + finding.subject;
       } else {
         lines.push_back(std::string(label).append(finding.subject).append(separator).append(finding.text));
@@ -107,26 +56,35 @@ std::vector<std::string> Translation::Report() const {
   };
   add(Outcome::kTranslated, "translated: ", " -> ");
   add(Outcome::kNeedless, "not needed: ", "");
-  add(Outcome::kDiffers, "warning: ", ": ");
+  add(Outcome::kIgnored, "ignored, as by Kafka: ", "");
   add(Outcome::kRefused, "error: ", ": ");
   return lines;
 }
 
+Translation RunSteps(Draft& draft) {
+  draft.result.has_broker_settings = HasBrokerSettings(draft);
+  TranslateDirectories(draft);
+  TranslateImageVariables(draft);
+  TranslateListeners(draft);
+  TranslateIdentity(draft);
+  TranslateTls(draft);
+  TranslateSasl(draft);
+  TranslateKeys(draft);
+  TranslateReplication(draft);
+  TranslateWaysIn(draft);
+  ReportRemaining(draft);
+  FinishListeners(draft);
+  if (draft.inputs.beside_kafka && !draft.result.refused()) CheckAcrossKeys(draft);
+  if (!draft.result.refused()) draft.result.toml = draft.Toml();
+  std::erase_if(draft.result.files, [&draft](const auto& file) {
+    return !draft.result.toml.contains(config::QuoteToml(kConfigDirectory + file.first));
+  });
+  return std::move(draft.result);
+}
+
 Translation Translate(const Inputs& inputs) {
   Draft draft(inputs);
-  draft.result.has_broker_settings = HasBrokerSettings(draft);
-  TranslateListeners(draft);
-  TranslateSecurity(draft);
-  TranslateByRules(draft);
-  TranslateCluster(draft);
-  TranslateDirectories(draft);
-  TranslateGroupProtocols(draft);
-  FitSizes(draft);
-  CheckCleanupPolicy(draft);
-  ReportClusterId(draft);
-  ReportRemaining(draft);
-  if (!draft.result.refused()) draft.result.toml = draft.Toml();
-  return std::move(draft.result);
+  return RunSteps(draft);
 }
 
 }  // namespace chronik::from_kafka

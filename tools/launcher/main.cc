@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // chronik-launch: translates the settings of an Apache Kafka broker, reports on each, and becomes chronikd.
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sysexits.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <iostream>
+#include <iterator>
 #include <system_error>
 
 #include "kernel/config/node_value.h"
 #include "tools/from_kafka/kafka_settings.h"
 #include "tools/from_kafka/source.h"
+#include "tools/from_kafka/storage_format.h"
 #include "tools/launcher/kafka_data.h"
 #include "tools/launcher/ready_line.h"
 
@@ -22,6 +27,8 @@ struct Options {
   std::string properties;
   std::string default_data_dir;
   std::string default_config;
+  std::vector<std::string> overrides;
+  bool format = false;
   std::vector<std::string> flags;
 };
 
@@ -37,9 +44,11 @@ std::string MemoryFile(const std::string& text) {
 
 std::string ConfigFile(const from_kafka::Translation& translation) {
   std::string toml = translation.toml;
-  for (const auto& [path, password] : translation.passwords) {
-    const std::string quoted = config::QuoteToml(path);
-    toml.replace(toml.find(quoted), quoted.size(), config::QuoteToml(MemoryFile(password)));
+  for (const auto& [name, content] : translation.files) {
+    const std::string quoted = config::QuoteToml(from_kafka::kConfigDirectory + name);
+    const std::string in_memory = config::QuoteToml(MemoryFile(content));
+    for (size_t at = toml.find(quoted); at != std::string::npos; at = toml.find(quoted, at))
+      toml.replace(at, quoted.size(), in_memory);
   }
   return MemoryFile(toml);
 }
@@ -66,28 +75,54 @@ void KeepExistingNode(Options& options, from_kafka::Translation& translation) {
     return;
   options.flags.insert(options.flags.begin(), {"--data-dir", options.default_data_dir});
   translation.findings.push_back(
-      {from_kafka::Outcome::kDiffers, "log.dirs",
-       "is not applied: this node's data is in " + from_kafka::Printable(options.default_data_dir)});
+      {from_kafka::Outcome::kTranslated, "log.dirs",
+       "broker.data_dir stays " + Printable(options.default_data_dir) + ", which has this node's data"});
+}
+
+std::vector<from_kafka::Finding> KafkaDataIn(const std::vector<std::string>& directories) {
+  std::vector<from_kafka::Finding> findings;
+  for (const std::string& directory : directories) {
+    const auto marker = FindKafkaData(directory);
+    if (!marker) continue;
+    findings.push_back({from_kafka::Outcome::kRefused, Printable(marker->string()),
+                        "this is Apache Kafka's data, which chronik cannot read and has not touched; "
+                        "use an empty volume, and copy the topics with `chronikctl link`"});
+  }
+  return findings;
+}
+
+int Refuse(const std::string& why) {
+  Say("error: " + why);
+  return EX_CONFIG;
+}
+
+// Leaves the arguments of `kafka-storage format` for the start, which may be in another container with the same volume.
+int Format(const Options& options, const from_kafka::Inputs& inputs) {
+  const auto format = from_kafka::ParseStorageFormat(options.flags, inputs.entropy);
+  if (!format.ok()) return Refuse(format.error().message);
+  const std::vector<std::string> directories = from_kafka::Translate(inputs).kafka_directories;
+  if (directories.empty()) return Refuse("the settings name no log.dirs");
+  if (const auto found = KafkaDataIn(directories); !found.empty())
+    return Refuse(found.front().subject + ": " + found.front().text);
+  ::umask(S_IRWXG | S_IRWXO);
+  std::filesystem::create_directories(directories.front());
+  const std::string path = directories.front() + from_kafka::kStorageFormatFile;
+  std::ofstream file(path);
+  file << from_kafka::Joined(from_kafka::ArgumentsOf(*format), "\n") << '\n' << std::flush;
+  return file ? 0 : Refuse("cannot write " + Printable(path));
 }
 
 int Launch(Options options) {
   Result<from_kafka::Inputs> inputs = from_kafka::ReadInputs(options.properties);
-  if (!inputs.ok()) {
-    Say("error: " + inputs.error().message);
-    return EX_CONFIG;
-  }
+  if (!inputs.ok()) return Refuse(inputs.error().message);
   inputs->default_data_dir = options.default_data_dir;
+  inputs->overrides = options.overrides;
+  if (options.format) return Format(options, *inputs);
   from_kafka::Translation translation = from_kafka::Translate(*inputs);
   if (!translation.has_broker_settings && !options.default_config.empty())
     BecomeBroker(options.default_config, options.flags);
   KeepExistingNode(options, translation);
-  for (const std::string& directory : translation.kafka_directories) {
-    const auto marker = FindKafkaData(directory);
-    if (!marker) continue;
-    translation.findings.push_back({from_kafka::Outcome::kRefused, from_kafka::Printable(marker->string()),
-                                    "this is Apache Kafka's data, which chronik cannot read and has not touched; "
-                                    "use an empty volume, and copy the topics with `chronikctl link`"});
-  }
+  std::ranges::move(KafkaDataIn(translation.kafka_directories), std::back_inserter(translation.findings));
   for (const std::string& line : translation.Report()) Say(line);
   if (translation.refused()) return EX_CONFIG;
   // The broker refuses Kafka's variables, which are translated by now.
@@ -109,6 +144,11 @@ int Run(int argc, char** argv) {
   app.add_option("--default-config", options.default_config,
                  "The broker's configuration without any setting of Kafka's")
       ->type_name("FILE");
+  app.add_option("--override", options.overrides, "A setting of Kafka's that outranks all others")
+      ->type_name("KEY=VALUE")
+      ->allow_extra_args(false);
+  app.add_flag("--format", options.format,
+               "Starts nothing, and keeps the arguments of `kafka-storage format`, after --");
   app.add_option("flags", options.flags, "Flags of chronikd, after --")->type_name("FLAG");
   try {
     app.parse(argc, argv);

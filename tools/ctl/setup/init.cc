@@ -12,7 +12,7 @@
 #include "kernel/config/node_value.h"
 #include "kernel/config/text.h"
 #include "kernel/security/crypto.h"
-#include "kernel/security/first_user_text.h"
+#include "kernel/security/users_text.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/passwords.h"
 #include "tools/ctl/setup/cluster_folder.h"
@@ -129,7 +129,7 @@ int InitCluster(const Globals& globals, const InitOptions& options) {
 
   const ClusterFolder folder = ClusterFolder::Create(path);
   const std::string password = security::EncodeBase64(SecretBytes(kPasswordBytes), security::Base64::kUrl);
-  const std::string hashes = security::FormatFirstUser(HashPassword(options.user, password));
+  const std::string hashes = security::FormatUser(HashPassword(options.user, password));
   const std::filesystem::path profile_path = NewProfilePath(profile);
   std::vector<PrivateFile> files = folder.OwnFiles();
   std::ranges::move(ProfileFiles(profile_path, nodes, folder, options.user, password), std::back_inserter(files));
