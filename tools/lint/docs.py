@@ -38,8 +38,8 @@ Java clients, and clients that do not name their library, see chronik's own conf
 them to Kafka, which would reject the topic. They can be changed all the same, but a console may not offer it.
 MirrorMaker does not copy them to another chronik either.
 
-The broker's [configuration](configuration.md) overrides the defaults of `retention.ms`, `retention.bytes`, `max.message.bytes` and
-`min.insync.replicas`; the last is 2 in a cluster. `chronikctl topic config get TOPIC --all` shows the effective values.
+The broker's [configuration](configuration.md#topic_defaults) overrides the defaults that Kafka's can;
+that of `min.insync.replicas` is 2 in a cluster. `chronikctl topic config get TOPIC --all` shows the effective values.
 See also the [limits](compatibility.md#limits).
 """
 TOPIC_CONFIG_SECTIONS = {
