@@ -62,8 +62,10 @@ void SendFailure(Call& call, bool bare, const Error& error) {
 security::Credentials WithListenersUser(const SecurityServices& security, security::Credentials credentials) {
   const auto own = security.listeners.find(credentials.listener);
   if (credentials.mechanism != security::Mechanism::kPlain || own == security.listeners.end()) return credentials;
-  if (const auto user = own->second.plain_users.find(credentials.user); user != own->second.plain_users.end())
-    credentials.stored = user->second;
+  const auto& users = own->second.plain_users;
+  if (users.empty()) return credentials;
+  const auto user = users.find(credentials.user);
+  credentials.stored = user != users.end() ? user->second : metadata::ClientState::Credentials();
   return credentials;
 }
 

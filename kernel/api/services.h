@@ -31,7 +31,7 @@ class Call;
 // What one SASL listener has of its own.
 struct ListenerLogins {
   std::vector<security::Mechanism> mechanisms;
-  std::map<std::string, metadata::ClientState::Credentials> plain_users;  // they outrank the cluster's
+  std::map<std::string, metadata::ClientState::Credentials> plain_users;  // if any, instead of the cluster's
 };
 
 // The objects outlive all requests.

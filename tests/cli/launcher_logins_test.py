@@ -33,7 +33,10 @@ class LauncherLogins(unittest.TestCase):
         jaas = broker.root / "jaas.conf"
         jaas.write_text(f'KafkaServer {{\r\n {PLAIN}\r\n user_shop="shop-word"\r\n user_leaver="old";\r\n}};\r\n')
         broker.env["KAFKA_OPTS"] = f"-Djava.security.auth.login.config={jaas}"
+        broker.env["STORAGE_FORMAT_ARGS"] = "--add-scram SCRAM-SHA-512=[name=stored,password=stored-word]"
         with broker:
+            self.assertTrue(lists_with_scram(broker.outside, "stored", "stored-word"))
+            self.assertFalse(admits(broker.address, "stored", "stored-word"))
             attempts = [(address, *login) for address in (broker.address, broker.outside)
                         for login in (("node", "node-word"), ("shop", "shop-word"), ("shop", "wrong"), ("leaver", "old"))]
             self.assertEqual([attempt for attempt in attempts if admits(*attempt)], [attempts[0], attempts[5], attempts[7]])
