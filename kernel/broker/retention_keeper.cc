@@ -19,7 +19,8 @@ namespace {
 constexpr size_t kGuardChangesPerRound = 100;
 constexpr std::chrono::seconds kGuardChangeTimeout{3};
 constexpr std::chrono::seconds kGuardRetry{1};
-constexpr std::chrono::minutes kPauseCheck{1};
+constexpr std::chrono::seconds kAlignmentCheck{3};
+constexpr std::chrono::seconds kPauseCheck{60};
 
 metadata::TopicPtr TopicWithNewConfigs(const metadata::Effect* effect) {
   if (const auto* const created = std::get_if<metadata::TopicCreated>(effect)) return created->topic;
@@ -34,8 +35,10 @@ RetentionKeeper::RetentionKeeper(BrokerNode& node)
 
 void RetentionKeeper::OnServing() {
   const controller::Context& context = controller_.context();
-  if (context.settings.static_configs.contains(metadata::kBrokerCleanupPolicy))
-    context.state().image->ForEachTopic([this](const metadata::TopicPtr& topic) { unaligned_.insert(topic->id); });
+  const bool written = context.settings.static_configs.contains(metadata::kBrokerCleanupPolicy);
+  context.state().image->ForEachTopic([&](const metadata::TopicPtr& topic) {
+    if (written || topic->configs.contains(metadata::kDefaultPolicyConfig)) unaligned_.insert(topic->id);
+  });
   OnImage(*context.state().image, nullptr);
 }
 
@@ -55,24 +58,36 @@ void RetentionKeeper::ReviewIn(Duration delay) {
   if (!proposing_ && !controller_.context().stopping()) timer_.Start(delay, [this] { Review(); });
 }
 
+// A file without the key may be an outdated one, which must not expose compacted topics to retention.
+bool RetentionKeeper::DefaultPolicyHolds() const {
+  const controller::Context& context = controller_.context();
+  return context.state().image->cluster_version() >= metadata::kDefaultPolicyVersion &&
+         (context.settings.static_configs.contains(metadata::kBrokerCleanupPolicy) ||
+          controller_.statuses().AllShare("topic_defaults.cleanup_policy"));
+}
+
 void RetentionKeeper::Review() {
   controller::Context& context = controller_.context();
   const metadata::ImagePtr image = context.state().image;
   const metadata::TopicSettings defaults = context.topic_defaults.For({}, *image);
   const WallTime now = context.shards.at(ShardId(0)).agreed_clock.Now(context.executor);
+  const bool policy_holds = !unaligned_.empty() && DefaultPolicyHolds();
   std::vector<metadata::SetTopicConfigs> changes;
   std::erase_if(unsettled_, [&](const TopicId& id) {
     const metadata::TopicPtr topic = image->FindTopic(id);
-    if (!topic) return true;
+    if (!topic) {
+      unaligned_.erase(id);
+      return true;
+    }
     if (changes.size() == kGuardChangesPerRound) return false;
     metadata::SetTopicConfigs change{.id = id, .set = {}, .remove = {}};
     metadata::AddGuardChanges(*topic, defaults, change);
     if (controller_.metadata().leads()) metadata::AdvancePause(*topic, defaults, now, change);
-    const bool aligns = image->cluster_version() >= metadata::kDefaultPolicyVersion && unaligned_.contains(id);
+    const bool aligns = policy_holds && unaligned_.contains(id);
     if (aligns) metadata::FollowDefaultPolicy(*topic, context.settings.static_configs, change);
     if (change.set.empty() && change.remove.empty()) {
       if (aligns) unaligned_.erase(id);
-      return !metadata::IsPaused(topic->configs);
+      return !metadata::IsPaused(topic->configs) && !unaligned_.contains(id);
     }
     if (const auto end = metadata::PauseEndOf(change.set)) {
       CHRONIK_LOG(kInfo) << "the restored topic '" << topic->name << "' is exempt from retention.ms until "
@@ -81,7 +96,8 @@ void RetentionKeeper::Review() {
     changes.push_back(std::move(change));
     return false;
   });
-  if (changes.empty()) return unsettled_.empty() ? void() : ReviewIn(kPauseCheck);
+  if (changes.empty() && unsettled_.empty()) return;
+  if (changes.empty()) return ReviewIn(unaligned_.empty() ? kPauseCheck : kAlignmentCheck);
   proposing_ = true;
   const auto go_on = [this](const model::Errors& errors) {
     proposing_ = false;

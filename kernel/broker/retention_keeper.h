@@ -21,6 +21,7 @@ class RetentionKeeper final : public Service {
   void Stop() override { timer_.Cancel(); }
 
  private:
+  bool DefaultPolicyHolds() const;
   void Review();
   void ReviewIn(Duration delay);
 

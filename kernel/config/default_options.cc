@@ -90,9 +90,8 @@ void DeclareTopicDefaults(Schema& schema) {
               "`retention.ms`, `retention.bytes` and `max.message.bytes` are in `[broker]`, and that of "
               "`min.insync.replicas` "
               "is in `[cluster]`. Internal topics take none of this section.\n\n"
-              "A node that starts with `cleanup_policy` written gives it to the existing topics too, unless they are "
-              "protected or tiered, or take dead letters. To go back, write `\"delete\"`: without the key, they keep "
-              "what they have.",
+              "A node that starts with `cleanup_policy` gives it to the existing topics too, unless they are protected "
+              "or tiered, or take dead letters. They return to `delete` once all nodes run without the key.",
        .problems = &TopicDefaultProblems});
   for (const metadata::ConfigKey& key : metadata::TopicConfigKeys()) {
     const auto stands_for_it = [&key](const OptionSpec& other) {

@@ -42,11 +42,11 @@ Status AddDefaultPolicy(std::string_view topic, const ConfigMap& static_configs,
 
 void FollowDefaultPolicy(const Topic& topic, const ConfigMap& static_configs, SetTopicConfigs& change) {
   const std::string* const wanted = ValueAt(static_configs, kBrokerCleanupPolicy);
-  if (wanted == nullptr || !TakesDefaultPolicy(topic.name, topic.configs) || !CheckUnprotected(topic).ok() ||
+  if (!TakesDefaultPolicy(topic.name, topic.configs) || !CheckUnprotected(topic).ok() ||
       SettingsOf(topic.configs).tiered)
     return;
   const std::string* const stored = ValueAt(topic.configs, kDefaultPolicyConfig);
-  if (IsDelete(*wanted)) {
+  if (wanted == nullptr || IsDelete(*wanted)) {
     if (stored != nullptr) change.remove.emplace_back(kDefaultPolicyConfig);
   } else if (stored == nullptr || *stored != *wanted) {
     change.set[kDefaultPolicyConfig] = *wanted;

@@ -25,8 +25,7 @@ const std::string* CleanupPolicyOf(const ConfigMap& configs);
 Status AddDefaultPolicy(std::string_view topic, const ConfigMap& static_configs, ClusterVersion version,
                         ConfigMap& configs);
 
-// Adds what gives an existing topic the default. A broker without that setting changes nothing, so an outdated
-// configuration cannot expose compacted topics to retention. Protected and tiered topics stay as they are.
+// Adds what gives an existing topic the default. Protected and tiered topics stay as they are.
 void FollowDefaultPolicy(const Topic& topic, const ConfigMap& static_configs, SetTopicConfigs& change);
 
 }  // namespace chronik::metadata

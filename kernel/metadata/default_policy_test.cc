@@ -49,10 +49,10 @@ TEST(DefaultPolicy, SparesInternalTopicsAndDeadLetters) {
   EXPECT_FALSE(SettingsOf(Created(WithDefault("compact"), {{kDeadLetterOptIn, "true"}})).compact);
 }
 
-TEST(DefaultPolicy, ExistingTopicsFollowOnlyAWrittenDefault) {
+TEST(DefaultPolicy, ExistingTopicsFollowTheDefault) {
   const ConfigMap compacted = Followed({}, WithDefault("compact"));
   EXPECT_TRUE(SettingsOf(compacted).compact);
-  EXPECT_EQ(Followed(compacted, {}), compacted);
+  EXPECT_EQ(Followed(compacted, {}), ConfigMap());
   EXPECT_EQ(Followed(compacted, WithDefault("delete")), ConfigMap());
 }
 

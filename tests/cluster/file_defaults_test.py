@@ -58,17 +58,26 @@ class FileDefaults(ClusterTest):
             self.assertIn("is not delete", ctl(node, "topic", "delete-records", "t", "--before", "1", "--execute").stderr)
             self.assertNotIn("compact", self.run_ctl(node, "export"))
 
-    def test_existing_topics_follow_a_written_policy_on_all_nodes(self):
+    def test_existing_topics_follow_a_written_policy_and_lose_it_only_with_the_last_node(self):
         with Cluster() as cluster:
             first, second = cluster.nodes[1], cluster.nodes[2]
             for topic, *configs in (("t",), ("kept", "-c", "deletion.protection=true")):
                 self.run_ctl(first, "topic", "create", topic, *configs)
-            for policy, expected in (("compact", "compact"), (None, "compact"), ("delete", "delete")):
-                first.env.pop(POLICY, None)
-                first.env |= {POLICY: policy} if policy else {}
-                first.restart()
-                second.await_event(lambda expected=expected: shown(second, "t", "cleanup.policy")[0] == expected, 60, expected)
+
+            def restart(node, policy, expected):
+                node.env.pop(POLICY, None)
+                node.env |= {POLICY: policy} if policy else {}
+                node.restart()
+                second.await_event(lambda: shown(second, "t", "cleanup.policy")[0] == expected, 60, expected)
                 self.assertEqual(shown(second, "kept", "cleanup.policy")[0], "delete")
+
+            restart(first, "compact", "compact")
+            restart(first, "delete", "delete")
+            restart(first, "compact", "compact")
+            restart(second, None, "compact")
+            second.await_event(lambda: "topic_defaults.cleanup_policy" in ctl(second, "cluster", "health").stdout, 60, "the files differ")
+            self.assertEqual(shown(second, "t", "cleanup.policy")[0], "compact")
+            restart(first, None, "delete")
 
     def test_a_restored_topic_keeps_its_policy_under_another_default(self):
         with DirectorySink() as sink, Chronikd(config=sink.config + "[archive]\nkeep_deleted = '1h'\n", env={POLICY: "compact"}) as node:

@@ -68,6 +68,7 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   LeadershipTransfers& transfers() { return transfers_; }
   ForcedRecovery& recovery() { return recovery_; }
   const NodeMonitor& nodes() const { return nodes_; }
+  const StatusExchange& statuses() const { return statuses_; }
   UsageExchange& usages() { return usages_; }
   Throttles& throttles() { return throttles_; }
   ClientSettings& clients() { return clients_; }

@@ -239,6 +239,19 @@ std::vector<std::string> StatusExchange::OtherSettingsOf(NodeId node) const {
   return keys;
 }
 
+bool StatusExchange::AllShare(const std::string& key) const {
+  const auto digest_in = [&key](const model::SettingDigests& digests) {
+    return digests.contains(key) ? std::optional(digests.at(key)) : std::nullopt;
+  };
+  return std::ranges::all_of(context_.state().image->Brokers(), [&](const metadata::Broker& member) {
+    const model::NodeStatus* const status = StatusOf(member.id);
+    if (status == nullptr || !status->evidence) return false;
+    // A node sends its digests only once it knows that the sums differ.
+    return status->evidence->settings_sum == own_.evidence->settings_sum ||
+           digest_in(status->evidence->settings) == digest_in(context_.settings.shared_settings);
+  });
+}
+
 bool StatusExchange::IsSilent(NodeId node) const {
   const auto found = received_.find(node);
   return found != received_.end() && context_.executor.Now() - found->second.time > kStuckAfter;

@@ -47,6 +47,8 @@ class StatusExchange {
   const VitalsExchange& vitals() const { return vitals_; }
   // The keys of the cluster's settings that both nodes know, and for which they have different values.
   std::vector<std::string> OtherSettingsOf(NodeId node) const;
+  // Every member is alive, and has reported this node's value of the cluster's setting `key`.
+  bool AllShare(const std::string& key) const;
 
  private:
   struct Received {
