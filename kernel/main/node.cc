@@ -93,6 +93,12 @@ std::string NewClusterId(const Setup& setup) {
   return metadata::NewClusterId(setup.config.Get<std::string>("cluster.id"), RandomTopicId().ToString());
 }
 
+void WarnOfUnusedClusterId(const Setup& setup, const model::Life& life) {
+  const std::string chosen = setup.config.Get<std::string>("cluster.id");
+  if (!chosen.empty() && !life.cluster_id.empty() && chosen != metadata::ClusterIdForClient(life.cluster_id, ""))
+    CHRONIK_LOG(kWarn) << "cluster.id is only for a new cluster, and this one keeps its id, " << life.cluster_id;
+}
+
 uint32_t VersionForPlugins(const model::Life& life) { return life.cluster_id.empty() ? 0 : life.cluster_version; }
 
 model::Settings ReadBrokerOptions(const Setup& setup) {
@@ -229,6 +235,7 @@ Status Node::Impl::StartStore() {
                        << ", but plugins.log_store.plugin is " << store_plugin->plugin().id
                        << ", which may not see it. Configure the former store, or use an empty data directory";
   }
+  WarnOfUnusedClusterId(setup, identity.life);
   store->SetClusterVersion(identity.life.cluster_version);
   stored_version = VersionForPlugins(identity.life);
   CHRONIK_RETURN_IF_ERROR(data_paths.Add(InstanceOf(setup.settings, setup.settings.log_store).data_dir));

@@ -142,6 +142,9 @@ class Launcher(unittest.TestCase):
             self.assertIn("LeaderId:", run(SCRIPTS / "kafka-metadata-quorum", "describe", "--status", env=local).stdout)
             self.output(SCRIPTS / "cub", "kafka-ready", "-b", broker.address, 1, 60)
             self.assertIn("fewer than 2", run(SCRIPTS / "cub", "kafka-ready", "-b", broker.address, 2, 0).stderr)
+            broker.env["CLUSTER_ID"] = "another"
+            broker.restart()
+            self.assertIn("this one keeps its id, MkU3OEVBNTcwNTJENDM2Qk.", broker.log)
 
     def test_the_files_of_a_cluster_with_zookeeper_give_one_cluster_beside_kafkas_data(self) -> None:
         nodes = [Chronikd() for _ in range(3)]
