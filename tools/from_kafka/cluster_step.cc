@@ -15,8 +15,7 @@ namespace {
 
 constexpr const char* kNameAllBrokers =
     "list all brokers, and only them, in controller.quorum.voters as ID@HOST:PORT with a free port, or give all files "
-    "of "
-    "the cluster to `chronikctl config from-kafka`";
+    "of the cluster to `chronikctl config from-kafka`";
 
 std::optional<uint64_t> KafkaNodeId(std::string_view text) {
   const std::optional<int64_t> id = metadata::ParseConfigInteger(text);
@@ -53,7 +52,10 @@ void CheckAlone(Draft& draft, uint64_t id) {
   const Setting* const servers = draft.settings.Find("controller.quorum.bootstrap.servers");
   if (servers != nullptr && Items(servers->value).size() > 1) draft.Refuse(servers, why);
   draft.Refuse(draft.settings.Find("no.initial.controllers"), why);
-  if (draft.settings.Find("zookeeper.connect") == nullptr && servers == nullptr) return;
+  const Setting* const zookeeper = draft.settings.Find("zookeeper.connect");
+  if (zookeeper == nullptr && servers == nullptr) return;
+  draft.Note(Outcome::kTranslated, zookeeper != nullptr ? zookeeper : servers,
+             std::string("a cluster of this node alone; for several brokers, ") + kNameAllBrokers);
   const Setting* const factor = draft.settings.Find("offsets.topic.replication.factor");
   if (factor != nullptr && metadata::ParseConfigInteger(factor->value).value_or(1) > 1)
     draft.Refuse(factor, Printable(factor->value) + ' ' + why);
@@ -87,6 +89,8 @@ uint64_t SubstituteForZero(const std::vector<config::Peer>& peers) {
 void TranslatePeers(Draft& draft, const std::vector<config::Peer>& peers, const config::Peer& self) {
   config::HostPort listen{"0.0.0.0", self.rpc_address.port};
   if (!draft.controller_listeners.empty()) listen = draft.controller_listeners.front().listen;
+  // Kafka's followers need not be reachable, so a wrong port goes unnoticed there. At one address no port is mapped.
+  if (listen.host == self.rpc_address.host) listen.port = self.rpc_address.port;
   draft.values["cluster.enabled"] = true;
   draft.values["cluster.peers.nodes"] = peers;
   draft.values["broker.rpc_listen"] = draft.place ? draft.place->rpc_listen : listen;
@@ -166,6 +170,10 @@ void TranslateReplication(Draft& draft) {
   // chronik wants a default factor that is at least the default minimum. Kafka caps the minimum at each topic's factor.
   const int64_t possible = std::min(in_sync, nodes);
   draft.values["cluster.min_insync_replicas"] = possible;
+  if (possible < in_sync) {
+    draft.Note(Outcome::kTranslated, draft.settings.Find("min.insync.replicas"),
+               std::to_string(possible) + ", the number of nodes");
+  }
   if (possible <= wanted) return;
   draft.values["cluster.replication_factor"] = possible;
   draft.Note(Outcome::kTranslated, draft.settings.Find("min.insync.replicas"),

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "kernel/config/loader.h"
 #include "kernel/config/option.h"
 #include "kernel/metadata/client_commands.h"
 #include "tools/from_kafka/kafka_settings.h"
@@ -90,6 +91,8 @@ void ReportRemaining(Draft& draft);
 void FinishListeners(Draft& draft);
 
 Translation RunSteps(Draft& draft);
+// Reads the result of the steps as the broker will.
+Result<config::Config> LoadTranslated(const Draft& draft);
 
 // Parts of the steps that others need too.
 // The listener with its keystore, and with its truststore if it has one.

@@ -27,9 +27,7 @@ bool HasBrokerSettings(const Draft& draft) {
 
 // The broker applies its rules across keys when it starts. A file that is written for later has to pass them now.
 void CheckAcrossKeys(Draft& draft) {
-  config::Inputs inputs;
-  inputs.files = {{"chronik.toml", draft.KernelToml()}};
-  const Result<config::Config> loaded = config::Loader(std::move(inputs), config::ProgramSchema()).Finish();
+  const Result<config::Config> loaded = LoadTranslated(draft);
   if (loaded.ok()) return;
   for (const std::string& problem : Items(loaded.error().message, '\n'))
     draft.Refuse("the translation", Printable(problem.substr(problem.find(": ") + 2)));
@@ -59,6 +57,12 @@ std::vector<std::string> Translation::Report() const {
   add(Outcome::kIgnored, "ignored, as by Kafka: ", "");
   add(Outcome::kRefused, "error: ", ": ");
   return lines;
+}
+
+Result<config::Config> LoadTranslated(const Draft& draft) {
+  config::Inputs inputs;
+  inputs.files = {{"chronik.toml", draft.KernelToml()}};
+  return config::Loader(std::move(inputs), config::ProgramSchema()).Finish();
 }
 
 Translation RunSteps(Draft& draft) {

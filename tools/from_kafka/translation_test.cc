@@ -160,6 +160,17 @@ TEST(FromKafka, TheFirstControllersOfADynamicQuorumAreThePeers) {
   EXPECT_TRUE(Of("node.id=1", {{"STORAGE_FORMAT_ARGS", "--no-initial-controllers"}}).refused());
 }
 
+TEST(FromKafka, ANodeListensAtTheAddressThatTheOthersDial) {
+  const std::string roles =
+      "node.id=1\ncontroller.quorum.voters=1@a:9093,2@b:9093\nlisteners=PLAINTEXT://a:1,CONTROLLER://";
+  EXPECT_EQ(Loaded(Of(roles + "a:19093"), "broker.rpc_listen"), "\"a:9093\"");
+  EXPECT_EQ(Loaded(Of(roles + "0.0.0.0:19093"), "broker.rpc_listen"), "\"0.0.0.0:19093\"");
+}
+
+TEST(FromKafka, SaysThatABrokerWithZooKeeperRunsAlone) {
+  EXPECT_THAT(ReportOf(Of("zookeeper.connect=z")), HasSubstr("zookeeper.connect -> a cluster of this node alone"));
+}
+
 TEST(FromKafka, AClusterOfThreeGetsThreeReplicasUnlessItSaysOtherwise) {
   EXPECT_EQ(Loaded(Of(kThreeVoters), "cluster.replication_factor"), "3");
   EXPECT_EQ(Loaded(Of(kThreeVoters), "cluster.min_insync_replicas"), "1");

@@ -9,6 +9,8 @@
 #include <string>
 #include <utility>
 
+#include "kernel/config/scope.h"
+#include "kernel/config/text.h"
 #include "kernel/security/crypto.h"
 #include "tools/from_kafka/draft.h"
 
@@ -21,6 +23,22 @@ constexpr auto kOfControllers = std::to_array<const char*>(
      "leader.imbalance.check.interval.seconds", "unclean.leader.election.enable", "create.topic.policy.class.name",
      "alter.config.policy.class.name"});
 
+// Whom a controller lets create topics and change configs.
+struct Rights {
+  bool authorizes = false;
+  bool allows_without_acl = false;
+  std::vector<std::string> super_users = {};
+};
+
+Rights RightsOf(const Draft& draft) {
+  const auto value = [&draft](const char* name) {
+    const Setting* const setting = draft.settings.Find(name);
+    return setting != nullptr ? setting->value : "";
+  };
+  return {!value("authorizer.class.name").empty(), config::ToLower(value("allow.everyone.if.no.acl.found")) == "true",
+          Items(value("super.users"), ';')};
+}
+
 // What the others have to know of a file.
 struct Member {
   Inputs inputs;
@@ -31,6 +49,7 @@ struct Member {
   std::vector<config::Listener> listeners = {};  // those of controllers too
   std::optional<config::Listener> controller = {};
   std::vector<Setting> of_controller = {};
+  Rights rights = {};
 };
 
 Member Survey(const Inputs& inputs) {
@@ -40,6 +59,7 @@ Member Survey(const Inputs& inputs) {
     member.is_broker = HasRole(draft, "broker");
     member.id = NodeIdOf(draft);
     member.voters = VotersOf(draft);
+    member.rights = RightsOf(draft);
   }
   // A voter's entry tells the name of its machine.
   const auto self = std::ranges::find(member.voters, member.id, &config::Peer::id);
@@ -103,6 +123,45 @@ void CheckMember(Draft& draft, const Member& member, const std::vector<Member>& 
   }
 }
 
+// One node does the work of both, so it cannot follow two files that disagree.
+void TakeFromController(Draft& draft, const Member& broker, const Member& controller) {
+  for (const Setting& setting : controller.of_controller) {
+    draft.settings.Imply(setting);
+    if (const Setting* const own = draft.settings.Find(setting.name); own->value != setting.value)
+      draft.Refuse(own, "differs from " + setting.where + ", and chronik has one value for both");
+  }
+  const Rights& own = broker.rights;
+  const Rights& theirs = controller.rights;
+  const auto is_their_super_user = [&](const auto& user) { return std::ranges::count(theirs.super_users, user) != 0; };
+  if (theirs.authorizes && (!own.authorizes || (own.allows_without_acl && !theirs.allows_without_acl) ||
+                            !std::ranges::all_of(own.super_users, is_their_super_user))) {
+    draft.Refuse(Printable(broker.inputs.properties_path),
+                 "allows more than " + Printable(controller.inputs.properties_path) +
+                     "; give both the same authorizer.class.name, super.users and allow.everyone.if.no.acl.found");
+  }
+}
+
+// The nodes of a cluster need the same values of its settings, whereas each of Kafka's brokers goes by its own.
+class SharedSettings {
+ public:
+  void Check(const Draft& draft, Translation& node) {
+    if (node.refused()) return;
+    const std::string path = Printable(draft.inputs.properties_path);
+    const auto digests = config::DigestsOfClusterSettings(*LoadTranslated(draft));
+    for (const auto& [key, digest] : digests) {
+      const auto& [first_digest, first_path] = first_.try_emplace(key, digest, path).first->second;
+      if (digest == first_digest) continue;
+      node.toml.clear();
+      node.findings.push_back({Outcome::kRefused, path,
+                               std::string("gives ").append(key).append(" another value than ").append(first_path) +
+                                   ", and all nodes need the same"});
+    }
+  }
+
+ private:
+  std::map<std::string, std::pair<uint32_t, std::string>> first_;  // by key: the digest, and the file that it is from
+};
+
 }  // namespace
 
 std::vector<Translation> TranslateWholeCluster(const std::vector<Inputs>& files) {
@@ -122,6 +181,7 @@ std::vector<Translation> TranslateWholeCluster(const std::vector<Inputs>& files)
   }
 
   std::vector<Translation> results;
+  SharedSettings shared;
   for (const Member& member : members) {
     Draft draft(member.inputs);
     CheckMember(draft, member, members);
@@ -133,13 +193,13 @@ std::vector<Translation> TranslateWholeCluster(const std::vector<Inputs>& files)
       continue;
     }
     for (const Member& other : members) {
-      for (const Setting& setting : other.of_controller) draft.settings.Imply(setting);
+      if (!other.is_broker) TakeFromController(draft, member, other);
     }
     place.rpc_listen = rpc_listens[&member];
     draft.place = place;
     if (const uint16_t http = ports.Take(member.inter_broker.advertised.host, kUsualHttpPort); http != kUsualHttpPort)
       draft.values["broker.http_listen"] = config::HostPort{"127.0.0.1", http};
-    results.push_back(RunSteps(draft));
+    shared.Check(draft, results.emplace_back(RunSteps(draft)));
   }
   return results;
 }

@@ -15,6 +15,7 @@ namespace chronik::from_kafka {
 namespace {
 
 using testing::HasSubstr;
+using testing::Not;
 
 std::vector<Translation> OfFiles(const std::vector<std::string>& texts) {
   std::vector<Inputs> files;
@@ -61,6 +62,28 @@ TEST(WholeCluster, SeparateControllersGoAndLeaveTheirSettings) {
   EXPECT_TRUE(nodes.back().toml.empty() && !nodes.back().refused());
   texts.back() += "\ncreate.topic.policy.class.name=com.example.Own";
   EXPECT_TRUE(OfFiles(texts).front().refused());
+}
+
+TEST(WholeCluster, RefusesAControllerThatDecidesOtherwiseThanTheBrokers) {
+  const auto report = [](const std::string& of_broker, const std::string& of_controller) {
+    return ReportOf(OfFiles({"process.roles=broker\nnode.id=1\nlisteners=PLAINTEXT://k:9092\n" + of_broker,
+                             "process.roles=controller\nnode.id=9\nlisteners=CONTROLLER://:9093\n" + of_controller})
+                        .front());
+  };
+  const std::string acls = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n";
+  EXPECT_THAT(report("delete.topic.enable=true", "delete.topic.enable=false"), HasSubstr("one value for both"));
+  EXPECT_THAT(report("", acls), HasSubstr("allows more than"));
+  EXPECT_THAT(report(acls + "allow.everyone.if.no.acl.found=true", acls), HasSubstr("allows more than"));
+  EXPECT_THAT(report(acls + "super.users=User:a;User:b", acls + "super.users=User:a"), HasSubstr("allows more than"));
+  EXPECT_THAT(report(acls + "super.users=User:a", acls + "super.users=User:b;User:a"), Not(HasSubstr("error")));
+}
+
+TEST(WholeCluster, RefusesBrokersThatDisagreeOnASettingOfTheCluster) {
+  std::vector<std::string> texts = Brokers("broker.id=#\nlisteners=PLAINTEXT://k#:9092\nbroker.rack=r#\n");
+  texts[1] += "log.retention.hours=168";
+  EXPECT_FALSE(OfFiles(texts)[1].refused());
+  texts[2] += "log.retention.hours=1";
+  EXPECT_THAT(ReportOf(OfFiles(texts)[2]), HasSubstr("gives broker.log_retention_ms another value"));
 }
 
 TEST(WholeCluster, ADynamicQuorumKeepsItsPorts) {
