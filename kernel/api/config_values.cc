@@ -60,7 +60,9 @@ std::optional<std::string> SettingOf(const model::Settings& settings, std::strin
   if (name == "message.max.bytes") return std::to_string(settings.message_max_bytes);
   if (name == "min.insync.replicas") return std::to_string(settings.min_insync_replicas);
   if (name == "num.partitions") return std::to_string(settings.default_partitions);
-  if (name == "replica.lag.time.max.ms") return std::to_string(settings.replica_lag_max.count());
+  // A single node has no followers, and so does not read that key.
+  if (name == "replica.lag.time.max.ms")
+    return StaticConfigOf(settings, name).value_or(std::to_string(settings.replica_lag_max.count()));
   if (name == "socket.request.max.bytes") return std::to_string(settings.request_max_bytes);
   return CoordinatorSettingOf(settings.groups, name);
 }

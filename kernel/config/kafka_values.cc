@@ -70,9 +70,14 @@ std::optional<std::string> ValueForKafka(const Entry& entry) {
     return std::to_string(*number < 0 ? *number : *number / UnitOf(spec, spec.kafka_names.front()));
   if (spec.type == OptionType::kFloat || (spec.type == OptionType::kBool && spec.kafka_values.empty()))
     return FormatValue(spec, entry.value);
+  if (spec.section.starts_with("security")) return std::nullopt;
+  if (const auto* items = std::get_if<std::vector<std::string>>(&entry.value)) {
+    std::string list;
+    for (const std::string& item : *items) list += (list.empty() ? "" : ",") + item;
+    return list;
+  }
   const bool is_plain_text = spec.type == OptionType::kEnum || spec.type == OptionType::kString;
-  return is_plain_text && !spec.section.starts_with("security") ? std::optional(std::get<std::string>(entry.value))
-                                                                : std::nullopt;
+  return is_plain_text ? std::optional(std::get<std::string>(entry.value)) : std::nullopt;
 }
 
 }  // namespace
