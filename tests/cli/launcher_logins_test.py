@@ -27,7 +27,8 @@ def lists_with_scram(address, user, password):
 
 class LauncherLogins(unittest.TestCase):
     def test_the_users_of_plain_belong_to_their_listener_and_end_with_their_line(self):
-        broker = Launched(LISTENER_SECURITY_PROTOCOL_MAP=BOTH_SASL, SASL_ENABLED_MECHANISMS="PLAIN", SECURITY_PROTOCOL="SASL_PLAINTEXT",
+        broker = Launched(LISTENER_SECURITY_PROTOCOL_MAP=BOTH_SASL, SASL_ENABLED_MECHANISMS="PLAIN",
+                          SECURITY_PROTOCOL="SASL_PLAINTEXT",
                           LISTENER_NAME_OUT_SASL_ENABLED_MECHANISMS="PLAIN,SCRAM-SHA-512",
                           LISTENER_NAME_IN_PLAIN_SASL_JAAS_CONFIG=f'{PLAIN} \\\n user_node="node-word";')
         jaas = broker.root / "jaas.conf"
@@ -49,10 +50,12 @@ class LauncherLogins(unittest.TestCase):
             self.assertNotIn("-word", broker.log)
 
     def test_a_start_up_script_adds_scram_users_as_in_confluents_image(self):
-        broker = Launched(LISTENER_SECURITY_PROTOCOL_MAP="IN:PLAINTEXT,OUT:SASL_PLAINTEXT", SASL_ENABLED_MECHANISMS="SCRAM-SHA-512")
+        broker = Launched(LISTENER_SECURITY_PROTOCOL_MAP="IN:PLAINTEXT,OUT:SASL_PLAINTEXT",
+                          SASL_ENABLED_MECHANISMS="SCRAM-SHA-512")
         scripts = image_scripts(broker.root)
         (scripts / "ensure").touch()
-        (scripts / "configure").write_text(f"{scripts}/kafka-storage format --ignore-formatted -t chosen -c /etc/kafka/kafka.properties "
+        (scripts / "configure").write_text(f"{scripts}/kafka-storage format --ignore-formatted -t chosen "
+                                           "-c /etc/kafka/kafka.properties "
                                            "--add-scram 'SCRAM-SHA-512=[name=a,password=first-word]' "
                                            "--add-scram 'SCRAM-SHA-512=[name=b,password=second-word]'\n")
         broker.env |= WITH_PROGRAMS
@@ -71,17 +74,20 @@ class LauncherLogins(unittest.TestCase):
         scripts = image_scripts(broker.root)
         (broker.root / "own.properties").write_text("num.partitions=2\nlog.retention.ms=5\n")
         broker.env |= WITH_PROGRAMS | {"CHRONIK_BROKER_HTTP_LISTEN": f"{broker.host}:{broker.http_port}"}
-        broker.command = lambda: [scripts / "kafka-server-start", broker.root / "own.properties", "--override", "num.partitions=3"]
+        broker.command = lambda: [scripts / "kafka-server-start", broker.root / "own.properties",
+                                  "--override", "num.partitions=3"]
         with broker:
             self.assertRegex(ctl(broker, "config", "show").stdout, r"default_partitions .* 3\n.*log_retention_ms .* 5\n")
             self.assertEqual(run(scripts / "kafka-server-start", broker.root / "missing.properties").returncode, 78)
 
     def test_a_truststore_has_its_own_password(self):
-        broker = Launched(LISTENER_SECURITY_PROTOCOL_MAP="IN:PLAINTEXT,OUT:SSL", SSL_CLIENT_AUTH="required", SSL_KEYSTORE_TYPE="PEM",
+        broker = Launched(LISTENER_SECURITY_PROTOCOL_MAP="IN:PLAINTEXT,OUT:SSL", SSL_CLIENT_AUTH="required",
+                          SSL_KEYSTORE_TYPE="PEM",
                           SSL_TRUSTSTORE_PASSWORD="trust-word")
         authority = Authority(broker.root)
         certificate, key = authority.issue("broker")
-        openssl("pkcs12", "-export", "-nokeys", "-in", authority.cert, "-passout", "pass:trust-word", "-out", broker.root / "trust")
+        openssl("pkcs12", "-export", "-nokeys", "-in", authority.cert, "-passout", "pass:trust-word",
+                "-out", broker.root / "trust")
         broker.env |= {"KAFKA_SSL_KEYSTORE_CERTIFICATE_CHAIN": certificate.read_text().replace("\n", " "),
                        "KAFKA_SSL_KEYSTORE_KEY": key.read_text().replace("\n", "\\n"),
                        "KAFKA_SSL_TRUSTSTORE_LOCATION": str(broker.root / "trust")}
@@ -93,7 +99,8 @@ class LauncherLogins(unittest.TestCase):
         voters = ",".join(f"{node}@127.0.0.1:{port}" for node, port in enumerate(ports, 1))
         with contextlib.ExitStack() as stack:
             nodes = [Launched(NODE_ID=str(node), CONTROLLER_QUORUM_VOTERS=voters, LISTENER_SECURITY_PROTOCOL_MAP=BOTH_SASL,
-                              INTER_BROKER_LISTENER_NAME="IN", SASL_ENABLED_MECHANISMS="PLAIN", SASL_MECHANISM_INTER_BROKER_PROTOCOL="PLAIN",
+                              INTER_BROKER_LISTENER_NAME="IN", SASL_ENABLED_MECHANISMS="PLAIN",
+                              SASL_MECHANISM_INTER_BROKER_PROTOCOL="PLAIN",
                               LISTENER_NAME_IN_PLAIN_SASL_JAAS_CONFIG=f'{PLAIN} username="n" password="w" user_n="w";')
                      for node in (1, 2, 3)]
             for node, port in zip(nodes, ports, strict=True):

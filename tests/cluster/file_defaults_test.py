@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Goal: the defaults of topics and groups in a node's configuration hold, below the dynamic ones, and take no record that should stay."""
+"""Goal: a file's defaults of topics and groups hold, below the dynamic ones, and take no record that should stay."""
 
 import contextlib
 import os
@@ -41,7 +41,8 @@ class FileDefaults(ClusterTest):
             self.run_ctl(node, "group", "reset-offsets", "g", "--topic", "t", "--to", "0", "--execute")
             self.assertEqual(shown(node, "__consumer_offsets", name)[1], DEFAULT_SOURCE)
             self.run_ctl(node, "broker", "config", "set", f"log.{name}={2**62}")
-            node.await_event(lambda: produce(client, "t", batch_of([[]], timestamp=1))["error_code"] == 0, 30, "an old record is taken")
+            node.await_event(lambda: produce(client, "t", batch_of([[]], timestamp=1))["error_code"] == 0,
+                             30, "an old record is taken")
             self.assertEqual(shown(node, "t", name)[1], DYNAMIC_DEFAULT_SOURCE)
 
     def test_a_default_of_compaction_compacts_and_lets_nothing_expire(self):
@@ -75,12 +76,14 @@ class FileDefaults(ClusterTest):
             restart(first, "delete", "delete")
             restart(first, "compact", "compact")
             restart(second, None, "compact")
-            second.await_event(lambda: "topic_defaults.cleanup_policy" in ctl(second, "cluster", "health").stdout, 60, "the files differ")
+            second.await_event(lambda: "topic_defaults.cleanup_policy" in ctl(second, "cluster", "health").stdout,
+                               60, "the files differ")
             self.assertEqual(shown(second, "t", "cleanup.policy")[0], "compact")
             restart(first, None, "delete")
 
     def test_a_restored_topic_keeps_its_policy_under_another_default(self):
-        with DirectorySink() as sink, Chronikd(config=sink.config + "[archive]\nkeep_deleted = '1h'\n", env={POLICY: "compact"}) as node:
+        undeletes = "[archive]\nkeep_deleted = '1h'\n"
+        with DirectorySink() as sink, Chronikd(config=sink.config + undeletes, env={POLICY: "compact"}) as node:
             self.run_ctl(node, "topic", "create", "t")
             self.run_ctl(node, "topic", "delete", "t")
             node.env[POLICY] = "delete"
@@ -121,7 +124,8 @@ class FileDefaults(ClusterTest):
             self.assertIn("another cluster", ctl(copy, "--bootstrap", source.address, "cluster", "status").stderr)
             self.run_ctl(source, "topic", "create", "t")
             self.run_ctl(copy, "link", "create", "in", "--source", source.address, "--topics", "t")
-            self.assertIn("this cluster itself", ctl(copy, "link", "create", "own", "--source", copy.address, "--topics", "x").stderr)
+            self.assertIn("this cluster itself",
+                          ctl(copy, "link", "create", "own", "--source", copy.address, "--topics", "x").stderr)
 
     def test_a_value_that_a_topic_could_not_have_stops_the_start(self):
         for variables, reason in (({POLICY: "compacted"}, "must be one of compact|delete"),

@@ -9,7 +9,7 @@
 
 #include "tools/ctl/line.h"
 
-namespace CLI {
+namespace CLI {  // NOLINT(readability-identifier-naming): CLI11's
 class App;
 }
 

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "kernel/base/size_text.h"
+#include "kernel/protocol/errors.h"
 #include "kernel/protocol/generated/delete_records.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/output.h"

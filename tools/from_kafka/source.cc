@@ -34,8 +34,8 @@ std::string CanonicalHostName() {
   const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owner(found, &::freeaddrinfo);
   // Java prefers IPv4.
   const addrinfo* address = found;
-  while (address != nullptr && address->ai_family != AF_INET) address = address->ai_next;
-  if (address == nullptr) address = found;
+  while (address->ai_family != AF_INET && address->ai_next != nullptr) address = address->ai_next;
+  if (address->ai_family != AF_INET) address = found;
   std::array<char, NI_MAXHOST> canonical{};
   const int failed =
       ::getnameinfo(address->ai_addr, address->ai_addrlen, canonical.data(), canonical.size(), nullptr, 0, 0);

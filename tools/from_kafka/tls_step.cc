@@ -50,7 +50,7 @@ std::string InlinePem(Draft& draft, const config::Listener& listener, const std:
 // Java's type JKS also reads PKCS#12, so only the content tells a file that chronik cannot read.
 void CheckFormat(Draft& draft, const Setting* named, const std::string& path, const Setting* type) {
   const std::string format = type != nullptr ? config::ToLower(type->value) : "jks";
-  if (format != "pem" && format != "pkcs12" && format != "jks")
+  if (type != nullptr && format != "pem" && format != "pkcs12" && format != "jks")
     draft.Refuse(type, Quoted(type->value) + " is not PEM or PKCS12");
   const std::string advice = "convert it with `keytool -importkeystore -deststoretype pkcs12`";
   const std::optional<std::string> content = draft.inputs.read_file(path);
