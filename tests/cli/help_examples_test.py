@@ -38,7 +38,9 @@ chronikctl group reset-offsets billing --topic orders --to beginning --execute
 chronikctl group reset-offsets old-billing --topic orders --to beginning --execute
 for topic in refunds drafts; do chronikctl topic create $topic; seq 3 | chronikctl produce $topic; done
 echo s3cret > password.txt
-echo log.retention.hours=24 > server.properties"""
+echo listeners=PLAINTEXT://kafka-1:9092 > server.properties
+echo node.id=1 | cat - server.properties > broker-1.properties
+for line in node.id=9 process.roles=controller; do echo $line; done > controller-9.properties"""
 # These are for accidents, for datacenters or for a fourth node, and must explain why they do not apply to this cluster.
 DECLINED = {
     "cluster decommission": "3 replicas",

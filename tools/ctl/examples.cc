@@ -39,7 +39,7 @@ void AddBrokerExamples(CLI::App* app) {
        "chronikctl store replace disk2 --broker 1", "chronikctl store purge disk2 --broker 1",
        "chronikctl store move default --topic orders --partition 0 --broker 1", "chronikctl config show",
        "chronikctl config from-kafka server.properties > chronik.toml",
-       "chronikctl config from-kafka broker-*.properties controller-*.properties --out prod",
+       "chronikctl config from-kafka broker-*.properties controller-*.properties --out nodes",
        "chronikctl support-bundle --out bundle.json", "chronikctl plugin list", "chronikctl plugin inspect my_store.so",
        "chronikctl log dump --data-dir /var/lib/chronik --topic orders --partition 0 --records",
        "chronikctl log verify --data-dir /var/lib/chronik",
