@@ -138,9 +138,10 @@ void LogMove::Finish(uint32_t generation, Task resume) {
     if (!opened.ok()) return End(opened.error());
     source_ = *std::move(opened);
     if (source_.checkpoint_damage) return End(*source_.checkpoint_damage);
-    // Only this store knows that a crash may have cost the log entries.
+    // Only this store knows that a crash may have cost the log entries. The move counts as failed, so that the next
+    // attempt waits: a replica that is closed again and again never sees an election to its end.
     if (source_.dropped || (source_.bounds.hard_state.unsynced && !source_.kept_deferred))
-      return End(Error{ErrorCode::kShuttingDown, "the replica has not caught up since a crash"});
+      return End(Error{ErrorCode::kLeaderNotAvailable, "the replica has not caught up since a crash"});
     if (Continues(source_, last_) && first_ <= source_.bounds.first_index) return CopyRest();
     End(Error{ErrorCode::kShuttingDown, "the log has begun anew during the move"});
   });
