@@ -28,7 +28,7 @@ namespace chronik::api {
 
 class Call;
 
-// What one SASL listener has of its own.
+// The mechanisms and the users of PLAIN at one SASL listener.
 struct ListenerLogins {
   std::vector<security::Mechanism> mechanisms;
   std::map<std::string, metadata::ClientState::Credentials> plain_users;  // if any, instead of the cluster's

@@ -20,7 +20,7 @@ enum class Scope : uint8_t {
   kCluster,  // likewise, and health warns if nodes differ
 };
 
-// What becomes of a number of Kafka's that lies outside a key's range.
+// The rule for a value of Kafka's setting that lies outside the key's range.
 enum class KafkaFit : uint8_t {
   kExact,    // it is refused
   kNearest,  // it becomes the bound: the key is a ceiling, or only tunes the node

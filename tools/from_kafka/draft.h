@@ -29,7 +29,7 @@ struct ImageLogins {
   std::optional<Login> controller;
 };
 
-// What only the files of a whole cluster can tell one of its brokers.
+// A broker's peers, port and secret, which follow only from the files of the whole cluster.
 struct ClusterPlace {
   std::vector<config::Peer> peers;  // with Kafka's ids
   config::HostPort rpc_listen;

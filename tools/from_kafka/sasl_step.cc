@@ -177,7 +177,7 @@ class SaslStep {
     constexpr std::string_view kUserPrefix = "user_";
     const JaasContext context = ContextOf(listener, mechanism);
     std::vector<Login> logins = context.entries.empty() ? ImageUsersOf(listener) : std::vector<Login>();
-    // Of two entries with a user, the first counts, so it is added last.
+    // The first JAAS entry that names a user wins, so the entries are added in reverse.
     for (const JaasEntry& entry : context.entries | std::views::reverse) {
       for (const auto& [option, password] : entry.options) {
         if (entry.module.ends_with("PlainLoginModule") && option.starts_with(kUserPrefix))

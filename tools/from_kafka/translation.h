@@ -34,7 +34,7 @@ struct Inputs {
   };
 };
 
-// Of several outcomes for one setting, the last one counts.
+// A setting's outcome. The report shows only its highest, in this order.
 enum class Outcome : uint8_t {
   kIgnored,  // Kafka has no such setting either
   kNeedless,

@@ -63,7 +63,7 @@ void TranslatePortBetweenNodes(Draft& draft, const config::Listener& inter_broke
   if (guarded == internal.end() && !HasAuthorizer(draft) && std::ranges::none_of(draft.listeners, IsProtected)) return;
   if (draft.place) return UseSecret(draft, draft.place->secret);
   if (draft.node_login) return UseSecret(draft, SecretOf(*draft.node_login));
-  // Whoever reaches Kafka's plain listener can do all that a node can.
+  // The port between nodes may stay open, since Kafka's plain listener already grants every right.
   if (guarded == internal.end() && AnonymousIsAlmighty(draft)) {
     draft.transport["tls"] = "off";
     return;

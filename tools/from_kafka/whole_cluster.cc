@@ -39,7 +39,7 @@ Rights RightsOf(const Draft& draft) {
           Items(value("super.users"), ';')};
 }
 
-// What the others have to know of a file.
+// One of Kafka's brokers or controllers, with the settings that the other nodes' translations need.
 struct Member {
   Inputs inputs;
   bool is_broker = false;
