@@ -23,7 +23,7 @@ import unlinted
 from clang_tidy import PROGRAM, ClangTidy, is_test
 
 RELEASE = "e8fb092"
-BASELINE = "0cf6fbe0"
+BASELINE = "b6bfc45e"
 SHELL_SHEBANG = re.compile(rb"#!.*\b(ba)?sh\b")
 
 Command = list[str]
