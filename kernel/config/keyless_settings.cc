@@ -61,8 +61,8 @@ constexpr auto kKeylessRows = std::to_array<KeylessSettings>({
     {kFixed, "client.quota.callback.class ssl.engine.factory.class security.providers "
              "group.streams.topology.description.plugin.class", "chronik runs no Java"},
 
-    Telling({kNoEffect, "process.roles controller.listener.names zookeeper.connect",
-             "every node is a broker, and holds the metadata"}),
+    Telling({kNoEffect, "process.roles controller.listener.names", "every node is a broker, and holds the metadata"}),
+    Telling({kPart, "zookeeper.connect", "cluster.peers.nodes, for the containers that meet there"}),
     {kNoEffect, "zookeeper.* controller.* metadata.* internal.metadata.* broker.heartbeat.interval.ms "
                 "broker.session.timeout.ms initial.broker.registration.timeout.ms server.max.startup.time.ms "
                 "early.start.listeners unclean.leader.election.interval.ms unstable.* inter.broker.protocol.version",

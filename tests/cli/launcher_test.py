@@ -122,7 +122,8 @@ class Launcher(unittest.TestCase):
                 self.assertIn("kafka-0.shop.example:9092", self.output(*inside, "kcat", "-L", "-m", 60, "-b", address))
 
     def test_the_defaults_of_topics_and_the_clusters_id_apply(self) -> None:
-        broker = Launched(LOG_MESSAGE_TIMESTAMP_TYPE="LogAppendTime", LOG_SEGMENT_BYTES="1048576", ZOOKEEPER_CONNECT="z:1",
+        broker = Launched(LOG_MESSAGE_TIMESTAMP_TYPE="LogAppendTime", LOG_SEGMENT_BYTES="1048576",
+                          ZOOKEEPER_CONNECT=f"127.0.0.1:{free_ports(1)[0]}",
                           CREATE_TOPICS="orders:2:1,state:1:1:compact", MESSAGE_MAX_BYTES="2147483647",
                           SOCKET_REQUEST_MAX_BYTES="2147483647", CONNECTIONS_MAX_IDLE_MS="-1")
         broker.env |= {"CLUSTER_ID": "MkU3OEVBNTcwNTJENDM2Qk", "KAFKA_LOG_DIRS": f"{broker.data_dir},{broker.root}/second"}

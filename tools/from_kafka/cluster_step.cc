@@ -13,10 +13,6 @@
 namespace chronik::from_kafka {
 namespace {
 
-constexpr const char* kNameAllBrokers =
-    "list all brokers, and only them, in controller.quorum.voters as ID@HOST:PORT with a free port, or give all files "
-    "of the cluster to `chronikctl config from-kafka`";
-
 std::optional<uint64_t> KafkaNodeId(std::string_view text) {
   const std::optional<int64_t> id = metadata::ParseConfigInteger(text);
   if (!id || *id < 0 || *id > std::numeric_limits<int32_t>::max()) return std::nullopt;
@@ -45,7 +41,7 @@ std::optional<config::Peer> ParseVoter(const std::string& item, bool with_direct
   return id && address.ok() ? std::optional(config::Peer{*id, *address, *address, "", ""}) : std::nullopt;
 }
 
-// Brokers that find each other in ZooKeeper or by a dynamic quorum would each found a cluster of their own.
+// Without a list of voters, and without a ZooKeeper to meet in, each broker would found a cluster of its own.
 void CheckAlone(Draft& draft, uint64_t id) {
   const std::string why =
       std::string("suggests several brokers, which cannot find each other here; ") + kNameAllBrokers;
@@ -89,6 +85,7 @@ uint64_t SubstituteForZero(const std::vector<config::Peer>& peers) {
 void TranslatePeers(Draft& draft, const std::vector<config::Peer>& peers, const config::Peer& self) {
   config::HostPort listen{"0.0.0.0", self.rpc_address.port};
   if (!draft.controller_listeners.empty()) listen = draft.controller_listeners.front().listen;
+  if (draft.inputs.met) listen.host = draft.InterBrokerListener()->listen.host;
   // Kafka's followers need not be reachable, so a wrong port goes unnoticed there. At one address no port is mapped.
   if (listen.host == self.rpc_address.host) listen.port = self.rpc_address.port;
   draft.values["cluster.enabled"] = true;
@@ -130,12 +127,14 @@ std::vector<config::Peer> VotersOf(Draft& draft) {
 }
 
 void TranslateIdentity(Draft& draft) {
+  const std::optional<Met>& met = draft.inputs.met;
+  if (met) draft.settings.Imply({"controller.quorum.voters", met->voters, "in ZooKeeper: " + Printable(met->voters)});
   for (const char* name :
        {"node.id", "broker.id", "process.roles", "controller.quorum.voters", "initial.controllers",
         "no.initial.controllers", "controller.quorum.bootstrap.servers", "inter.broker.listener.name",
         "security.inter.broker.protocol", "sasl.mechanism.inter.broker.protocol", "sasl.mechanism.controller.protocol"})
     draft.Note(Outcome::kNeedless, draft.settings.Take(name));
-  const std::optional<uint64_t> given = NodeIdOf(draft);
+  const std::optional<uint64_t> given = met ? met->id : NodeIdOf(draft);
   std::vector<config::Peer> peers = draft.place ? draft.place->peers : VotersOf(draft);
   if (!draft.place) CheckKnowsCluster(draft, peers, given);
 

@@ -17,6 +17,16 @@ namespace chronik::from_kafka {
 // Where the TOML expects the files that come with it.
 inline constexpr const char* kConfigDirectory = "/etc/chronik/";
 
+inline constexpr const char* kNameAllBrokers =
+    "list all brokers, and only them, in controller.quorum.voters as ID@HOST:PORT with a free port, or give all files "
+    "of the cluster to `chronikctl config from-kafka`";
+
+// The cluster that a broker has met in ZooKeeper.
+struct Met {
+  uint64_t id = 0;
+  std::string voters;  // as controller.quorum.voters
+};
+
 struct Inputs {
   std::string properties_path;  // for messages; empty: there is no file
   std::string properties;
@@ -28,6 +38,7 @@ struct Inputs {
   std::string jaas_path = {};               // outranks the file that the environment names
   bool beside_kafka = false;                // Kafka keeps its directories
   std::string entropy = {};                 // for salts and secrets
+  std::optional<Met> met = {};
   // For the files that settings name. Empty if one cannot be read.
   std::function<std::optional<std::string>(const std::string& path)> read_file = [](const std::string&) {
     return std::nullopt;

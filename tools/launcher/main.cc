@@ -14,10 +14,12 @@
 #include <system_error>
 
 #include "kernel/config/node_value.h"
+#include "kernel/config/text.h"
 #include "tools/from_kafka/kafka_settings.h"
 #include "tools/from_kafka/source.h"
 #include "tools/from_kafka/storage_format.h"
 #include "tools/launcher/kafka_data.h"
+#include "tools/launcher/other_brokers.h"
 #include "tools/launcher/ready_line.h"
 
 namespace chronik::launcher {
@@ -96,6 +98,12 @@ int Refuse(const std::string& why) {
   return EX_CONFIG;
 }
 
+bool Save(const std::filesystem::path& path, const std::string& lines) {
+  std::error_code ignored;
+  std::filesystem::create_directories(path.parent_path(), ignored);
+  return static_cast<bool>(std::ofstream(path) << lines << '\n' << std::flush);
+}
+
 // Leaves the arguments of `kafka-storage format` for the start, which may be in another container with the same volume.
 int Format(const Options& options, const from_kafka::Inputs& inputs) {
   const auto format = from_kafka::ParseStorageFormat(options.flags, inputs.entropy);
@@ -104,12 +112,30 @@ int Format(const Options& options, const from_kafka::Inputs& inputs) {
   if (directories.empty()) return Refuse("the settings name no log.dirs");
   if (const auto found = KafkaDataIn(directories); !found.empty())
     return Refuse(found.front().subject + ": " + found.front().text);
-  ::umask(S_IRWXG | S_IRWXO);
-  std::filesystem::create_directories(directories.front());
   const std::string path = directories.front() + from_kafka::kStorageFormatFile;
-  std::ofstream file(path);
-  file << from_kafka::Joined(from_kafka::ArgumentsOf(*format), "\n") << '\n' << std::flush;
-  return file ? 0 : Refuse("cannot write " + Printable(path));
+  ::umask(S_IRWXG | S_IRWXO);
+  const bool saved = Save(path, from_kafka::Joined(from_kafka::ArgumentsOf(*format), "\n"));
+  return saved ? 0 : Refuse("cannot write " + Printable(path));
+}
+
+// Gives `inputs` the cluster of a broker whose settings name a ZooKeeper. Only its first start waits for the others.
+std::optional<Error> FindCluster(const Options& options, const from_kafka::Seeker& seeker, from_kafka::Inputs& inputs) {
+  const std::vector<std::string> directories = from_kafka::Translate(inputs).kafka_directories;
+  if (directories.empty() || !KafkaDataIn(directories).empty()) return std::nullopt;
+  const std::string path = directories.front() + from_kafka::kVotersFile;
+  std::string voters(config::Trim(inputs.read_file(path).value_or("")));
+  if (!IdAmong(seeker, voters)) {
+    // A node that has run without the file is a single one.
+    if (voters.empty() && (HoldsNode(directories.front()) || HoldsNode(options.default_data_dir))) return std::nullopt;
+    const auto met = MeetOtherBrokers(seeker);
+    if (!met.ok()) return met.error();
+    if (!*met) return std::nullopt;
+    voters = **met;
+    if (!Save(path, voters)) return Error{ErrorCode::kConfig, "cannot write " + Printable(path)};
+  }
+  inputs.met = {IdAmong(seeker, voters).value_or(0), voters};
+  KeepNotice(seeker, voters);
+  return std::nullopt;
 }
 
 int Launch(Options options) {
@@ -118,6 +144,10 @@ int Launch(Options options) {
   inputs->default_data_dir = options.default_data_dir;
   inputs->overrides = options.overrides;
   if (options.format) return Format(options, *inputs);
+  if (const auto seeker = from_kafka::SeekerOf(*inputs)) {
+    if (const auto error = FindCluster(options, *seeker, *inputs))
+      return Refuse("zookeeper.connect: " + error->message + "; " + from_kafka::kNameAllBrokers);
+  }
   from_kafka::Translation translation = from_kafka::Translate(*inputs);
   if (!translation.has_broker_settings && !options.default_config.empty())
     BecomeBroker(options.default_config, options.flags);

@@ -1,29 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/launcher/ready_line.h"
 
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
 
 #include <array>
 #include <cerrno>
-#include <csignal>
 #include <cstddef>
 #include <cstdlib>
 #include <iostream>
 #include <string>
 #include <system_error>
 
+#include "tools/launcher/companion.h"
+
 namespace chronik::launcher {
 namespace {
 
 // The child reads on after the line, because the broker warns if a later notification finds nobody.
-[[noreturn]] void WatchBroker(int notifications, pid_t broker, int64_t node_id) {
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP}) std::signal(signal, SIG_IGN);
+[[noreturn]] void WatchBroker(int notifications, int64_t node_id) {
   std::array<char, 512> message{};
-  while (::getppid() == broker) {
+  while (true) {
     const ssize_t size = ::recv(notifications, message.data(), message.size(), 0);
     if (size < 0) break;
     if (!std::string_view(message.data(), static_cast<size_t>(size)).starts_with("READY=1")) continue;
@@ -50,10 +48,7 @@ void PrintReadyLineLater(int64_t node_id) {
     throw std::system_error(errno, std::generic_category(), "cannot make a socket for the broker's notifications");
   const std::string name = '@' + std::string(&address.sun_path[1], size - offsetof(sockaddr_un, sun_path) - 1);
   ::setenv(kVariable, name.c_str(), 1);
-  const pid_t broker = ::getpid();
-  const pid_t child = ::fork();
-  if (child < 0) throw std::system_error(errno, std::generic_category(), "cannot start a process");
-  if (child == 0) WatchBroker(notifications, broker, node_id);
+  if (ForkCompanion()) WatchBroker(notifications, node_id);
 }
 
 }  // namespace chronik::launcher
