@@ -16,7 +16,6 @@ namespace chronik::broker {
 namespace {
 
 using cluster::HighWatermarksRequest;
-using cluster::HighWatermarksResponse;
 using cluster::LogBoundsResponse;
 using model::GroupsReport;
 
@@ -25,9 +24,6 @@ constexpr std::chrono::milliseconds kWatermarksTimeout{500};
 constexpr std::chrono::milliseconds kGroupsTimeout{1000};
 // Group ids are the clients' text. A report shows this much of one, so that it fits into a frame and a label.
 constexpr size_t kShownIdBytesMax = 256;
-
-// From this version on, every node serves Method::kLogBounds.
-constexpr metadata::ClusterVersion kLogBoundsVersion = 5;
 
 Callback<std::vector<LogBoundsResponse>> MergeInto(Callback<LogBoundsResponse> done) {
   return [done = std::move(done)](std::vector<LogBoundsResponse> parts) mutable {
@@ -57,13 +53,6 @@ GroupReporter::GroupReporter(controller::Context& context, GroupRouter& router) 
         DescribeOwn([sends_missed = SendsMissed(), respond = std::move(respond)](GroupsReport report) mutable {
           respond(sends_missed ? std::move(report) : WithoutMissed(std::move(report)));
         });
-      });
-  cluster::Serve<HighWatermarksRequest, HighWatermarksResponse>(
-      context.calls, cluster::Method::kHighWatermarks,
-      [this](NodeId, const HighWatermarksRequest& request, auto respond) {
-        NameActivity("status");
-        ReadBounds(request.groups,
-                   [respond = std::move(respond)](Bounds bounds) mutable { respond(std::move(bounds.ends)); });
       });
   cluster::Serve<HighWatermarksRequest, Bounds>(context.calls, cluster::Method::kLogBounds,
                                                 [this](NodeId, const HighWatermarksRequest& request, auto respond) {
@@ -107,16 +96,9 @@ void GroupReporter::DescribeOwn(Callback<GroupsReport> done) {
 
 void GroupReporter::AskLeader(NodeId leader, const std::vector<GroupId>& groups, Callback<Bounds> done) {
   if (leader == context_.self()) return ReadBounds(groups, std::move(done));
-  if (context_.state().image->cluster_version() >= kLogBoundsVersion) {
-    return cluster::Call<Bounds>(
-        context_.calls, leader, cluster::Method::kLogBounds, HighWatermarksRequest{groups}, kWatermarksTimeout,
-        [done = std::move(done)](Result<Bounds> bounds) mutable { done(bounds.ok() ? *std::move(bounds) : Bounds{}); });
-  }
-  cluster::Call<HighWatermarksResponse>(context_.calls, leader, cluster::Method::kHighWatermarks,
-                                        HighWatermarksRequest{groups}, kWatermarksTimeout,
-                                        [done = std::move(done)](const Result<HighWatermarksResponse>& ends) mutable {
-                                          done(ends.ok() ? Bounds{{}, *ends} : Bounds{});
-                                        });
+  cluster::Call<Bounds>(
+      context_.calls, leader, cluster::Method::kLogBounds, HighWatermarksRequest{groups}, kWatermarksTimeout,
+      [done = std::move(done)](Result<Bounds> bounds) mutable { done(bounds.ok() ? *std::move(bounds) : Bounds{}); });
 }
 
 void GroupReporter::ReadBounds(const std::vector<GroupId>& groups, Callback<Bounds> done) {

@@ -18,7 +18,7 @@ namespace chronik::broker {
 
 class LagScan final : public Scan {
  public:
-  using Bounds = cluster::LogBoundsResponse;  // `starts` is empty if the leader is of an older release
+  using Bounds = cluster::LogBoundsResponse;
   using AskLeader = UniqueFunction<void(NodeId, const std::vector<GroupId>&, Callback<Bounds>)>;
 
   // `offsets` has the coordinator's response for each group of `report`.

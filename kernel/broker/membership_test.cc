@@ -558,7 +558,7 @@ TEST_F(MembershipTest, ALeaderThatHasNotHeardOfAFinishedMoveDoesNotUndoIt) {
   const uint64_t joins = stays % 3 + 1;
   CreateOn("t", {NodeId(stays), NodeId(4), NodeId(5)});
   Until([&] { return Leader(stays, "t", 0) == stays; });
-  // No node relays, as in a cluster of an older release.
+  // No node relays.
   network_.tamper = [](NodeId, uint32_t, uint8_t* frame, size_t size) {
     if (cluster::KindOf({frame, size}) == cluster::FrameKind::kRelayed) frame[1] = UINT8_MAX;
   };

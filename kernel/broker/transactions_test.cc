@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Goal: what is open and what was aborted goes with a partition to whoever leads it next, also to one that got it with
-// a snapshot; no marker ends what it is not meant for, and one reaches nodes of the release before, too. Method: whole
+// a snapshot; no marker ends what it is not meant for, and one reaches the leader on another node. Method: whole
 // brokers over stores and a network to order; the test is the coordinator, but for the last.
 #include <gmock/gmock.h>
 
-#include "kernel/base/wire.h"
 #include "kernel/broker/test_cluster.h"
 #include "kernel/txn/coordinator.h"
 
@@ -259,39 +258,25 @@ TEST_F(ClusterTransactionsTest, OnlyACoordinatorThatIsProvenToBeOneRefusesAProdu
   EXPECT_EQ(std::get<txn::VerifyPartitionsReply>(*fenced).error, txn::TxnError::kNotCoordinator);
 }
 
-// It answers what it does not know as every release does.
-TEST_F(ClusterTransactionsTest, ANodeOfTheReleaseBeforeIsToldOfMarkersInItsOwnWords) {
+TEST_F(ClusterTransactionsTest, AnAbortReachesTheLeaderOnAnotherNode) {
   coordinators_ = nullptr;
   StartAll();
   ASSERT_FALSE(CreateTopic(1, "t", 3));
   const uint64_t coordinator = Coordinator();
   const int32_t partition = Leader(1, "t", 0) == coordinator ? 1 : 0;
   const model::PartitionRef ref = Ref(1, "t", partition);
-  const uint64_t old = Leader(1, "t", partition);
-  ASSERT_NE(old, coordinator);
+  const uint64_t leader = Leader(1, "t", partition);
+  ASSERT_NE(leader, coordinator);
 
-  int not_known = 0;
-  network_.tamper = [&](NodeId to, uint32_t, uint8_t* frame, size_t size) {
-    WireReader in(ByteView(frame, size));
-    in.Take<uint8_t>();
-    if (to.value != old || in.Take<uint8_t>() != static_cast<uint8_t>(cluster::FrameKind::kRequest)) return;
-    in.TakeVarint();
-    uint8_t& method = frame[size - in.left()];
-    if (method != static_cast<uint8_t>(cluster::Method::kWriteMarkers)) return;
-    method = UINT8_MAX;
-    ++not_known;
-  };
   const auto producer =
       Ask<txn::InitProducerReply>(coordinator, txn::InitProducer{"txn", std::chrono::seconds(60), {}, {}}).producer;
-  ASSERT_FALSE(Write(old, ref, producer.epoch, 0, producer.id).error);
-  EXPECT_EQ(FetchCommitted(old, ref, Offset(0)).last_stable_offset, Offset(0));
+  ASSERT_FALSE(Write(leader, ref, producer.epoch, 0, producer.id).error);
+  EXPECT_EQ(FetchCommitted(leader, ref, Offset(0)).last_stable_offset, Offset(0));
   const auto ended =
       Ask<txn::EndTransactionReply>(coordinator, txn::EndTransaction{"txn", producer, false, txn::kBumpsEveryTime, {}});
   EXPECT_EQ(ended.error, txn::TxnError::kNone);
-  Until([&] { return FetchCommitted(old, ref, Offset(0)).last_stable_offset == Offset(2); });
-  EXPECT_EQ(FetchCommitted(old, ref, Offset(0)).aborted.size(), 1u) << "it is no commit";
-  EXPECT_GT(not_known, 0);
-  network_.tamper = nullptr;
+  Until([&] { return FetchCommitted(leader, ref, Offset(0)).last_stable_offset == Offset(2); });
+  EXPECT_EQ(FetchCommitted(leader, ref, Offset(0)).aborted.size(), 1u) << "it is no commit";
 }
 
 }  // namespace

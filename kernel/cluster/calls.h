@@ -3,7 +3,8 @@
 //
 // Request: frame header, varint id, u8 method, payload. Response: frame header, varint id, u8 1 and the payload, or u8
 // 0, the name of an error code and its message (u32 length and text each). Notice: frame header, u8 topic, payload.
-// Numbers of methods and topics never change.
+// Numbers of methods and topics never change, and are not used again: methods 5, 9, 18 and 19 and topics 1 and 2 are
+// retired.
 //
 // Home shard's thread only.
 #pragma once
@@ -29,12 +30,10 @@ enum class Method : uint8_t {
   kJoin = 2,                // to any node, by one that takes no part yet
   kTransferLeadership = 3,  // to the leader of a partition
   kAskTransaction = 4,      // to the coordinator of a transactional id, by the leader of a partition
-  kWriteMarkersV1 = 5,   // to the leader of partitions, by such a coordinator that finds it not to know kWriteMarkers
-  kDescribeQuorum = 6,   // to the leader of __meta
-  kWriteMarkers = 7,     // to the leader of partitions, by such a coordinator
-  kMetadataEnd = 8,      // to any node, by one that is to recover __meta
-  kHighWatermarks = 9,   // to the leader of partitions, for consumer lag
-  kGroupLags = 10,       // to any node, for the groups that it coordinates
+  kDescribeQuorum = 6,      // to the leader of __meta
+  kWriteMarkers = 7,        // to the leader of partitions, by such a coordinator
+  kMetadataEnd = 8,         // to any node, by one that is to recover __meta
+  kGroupLags = 10,          // to any node, for the groups that it coordinates
   kLogReports = 11,      // to the other replicas of groups, by a node that starts with cluster.restart_check = "strict"
   kDatacenterLags = 12,  // to any node of a stretched cluster, for the partitions that it leads
   kLogEnds = 13,         // to the survivors of a datacenter failover
@@ -42,27 +41,23 @@ enum class Method : uint8_t {
   kPing = 15,            // to any node, as part of that
   kSyncShares = 16,      // to the leader of partitions, by the coordinator of a share group
   kWriteDeadLetters = 17,  // to the leader of a dead-letter partition
-  kLinkReports = 18,       // to any node, for the linked partitions that it leads
-  kLinkOffsets = 19,       // to the coordinator of a group whose offsets a link copies
   kReplicaSizes = 20,      // to the holders of partitions, by a node that is to copy them
   kUndelete = 21,          // to the leaders of a topic that is being deleted or restored
-  kFullLinkReports = 22,   // replaces kLinkReports from cluster version 4 on
-  kCopyOffsets = 23,       // replaces kLinkOffsets likewise
+  kFullLinkReports = 22,   // to any node, for the linked partitions that it leads
+  kCopyOffsets = 23,       // to the coordinator of a group whose offsets a link copies
   kHeldRecords = 24,       // to any node, for the records of a share group that are locked or wait
   kCopiedEnd = 25,         // to the leader of a linked partition, by that of the one which its failback left behind
   kMetadataCommit = 26,    // to the leader of __meta, by a node that is about to delete by its configs
   kForwardBatch = 27,      // to the leader of a partition, with a model::StrayBatch
-  kLogBounds = 28,         // replaces kHighWatermarks from cluster version 5 on
+  kLogBounds = 28,         // to the leader of partitions, for consumer lag
   kStatusPart = 29,        // to any node, for its part of the status page
   kConfirmCurrent = 30,    // to any node, which answers once it has all committed metadata
 };
 
 enum class Topic : uint8_t {
-  kLeaders = 1,          // which groups the sender leads; empty: it asks which the receiver does
-  kInSync = 2,           // who is in sync with it in one of them
   kRetired = 3,          // the receiver, in the life given, is no broker any more
   kClusterId = 4,        // the sender's, on a connection that may be older than it
-  kClaims = 5,           // what the sender leads; replaces kLeaders and kInSync where both nodes know it
+  kClaims = 5,           // what the sender leads
   kStatus = 6,           // the sender's model::NodeStatus
   kStamp = 7,            // the sender's model::StampNotice
   kTestimony = 8,        // the answer to it

@@ -10,6 +10,7 @@ namespace {
 
 constexpr uint32_t kMagic = 0x484b4843;  // "CHKH"
 constexpr size_t kTextBytesMax = 255;
+constexpr uint16_t kRevision = 3;  // of the messages between nodes; release 0.5.0 is the first that has it
 
 std::string Range(const Hello& hello) {
   return std::to_string(hello.version_min) + " to " + std::to_string(hello.version_max);
@@ -35,7 +36,7 @@ std::vector<uint8_t> EncodeHello(const Hello& hello) {
   out.Put(std::string_view(hello.software).substr(0, kTextBytesMax));
   out.Put(std::string_view(hello.rpc_address).substr(0, kTextBytesMax));
   out.Put(hello.generation ? *hello.generation + 1 : 0);
-  out.Put(hello.revision);
+  out.Put(kRevision);
   out.Put(hello.cluster_version);
   out.Put(hello.highest_cluster_version);
   return {out.bytes().begin(), out.bytes().end()};
@@ -52,11 +53,13 @@ Result<Hello> DecodeHello(ByteView bytes) {
   hello.software = TakeText(in);
   hello.rpc_address = TakeText(in);
   if (const auto generation = in.Take<uint32_t>(); generation > 0) hello.generation = generation - 1;
-  hello.revision = in.left() == 0 ? 0 : in.Take<uint16_t>();
-  if (in.left() > 0) {
-    hello.cluster_version = in.Take<uint16_t>();
-    hello.highest_cluster_version = in.Take<uint16_t>();
+  if (ours && in.ok() && (in.left() == 0 || in.Take<uint16_t>() < kRevision)) {
+    return Error{ErrorCode::kUnsupportedVersion,
+                 "it runs " + hello.software + ", and this node works only with release 0.5.0 or later; upgrade all " +
+                     "nodes to 0.5.0 and finalize that upgrade first"};
   }
+  hello.cluster_version = in.Take<uint16_t>();
+  hello.highest_cluster_version = in.Take<uint16_t>();
   if (!ours || !in.ok() || hello.version_min > hello.version_max)
     return Error{ErrorCode::kCorrupt, "the other end's hello is not one of a chronik node"};
   return hello;

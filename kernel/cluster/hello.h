@@ -19,9 +19,6 @@
 
 namespace chronik::cluster {
 
-// From this revision on, a node relays frames, sends its vitals and takes forwarded batches.
-inline constexpr uint16_t kRelayRevision = 3;
-
 struct Hello {
   uint16_t version_min = kFrameVersion;
   uint16_t version_max = kPiecesVersion;
@@ -31,15 +28,13 @@ struct Hello {
   std::string software;                // "chronik 0.1.0"; for messages only
   std::string rpc_address;             // where this node can be reached, "host:port"; empty: not known
   std::optional<uint32_t> generation;  // of this life of the node (ids.h); nullopt: it takes no part yet
-  // The revision of notices and responses that the sender understands. Release 0.1.0 sends none, which reads as 0.
-  uint16_t revision = kRelayRevision;
-  // See metadata/cluster_version.h. Release 0.1.0 sends neither, which reads as 1.
-  uint16_t cluster_version = 1;
-  uint16_t highest_cluster_version = 1;
+  uint16_t cluster_version = 0;        // see metadata/cluster_version.h
+  uint16_t highest_cluster_version = 0;
   friend bool operator==(const Hello&, const Hello&) = default;
 };
 
 std::vector<uint8_t> EncodeHello(const Hello& hello);
+// kUnsupportedVersion: the sender is older than release 0.5.0.
 Result<Hello> DecodeHello(ByteView bytes);
 
 // Why the two cannot talk: kConfig with both cluster ids, kUnsupportedVersion with both ranges, or if

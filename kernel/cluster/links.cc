@@ -29,9 +29,8 @@ Error FromAbi(chr_status status, NodeId to, size_t frame_bytes) {
     case CHR_E_CLOSED: return {ErrorCode::kNotFound, what + ": not connected"};
     case CHR_E_NOT_FOUND: return {ErrorCode::kNotFound, what + ": no such peer"};
     case CHR_E_INVALID:
-      return {ErrorCode::kPlugin, what + ": a frame of " + std::to_string(frame_bytes) +
-                                      " bytes is too large for the transport of one of us; max_frame_bytes must be "
-                                      "the same on all nodes until they all run a release that splits frames"};
+      return {ErrorCode::kPlugin,
+              what + ": a frame of " + std::to_string(frame_bytes) + " bytes is too large for the transport"};
     default: return {ErrorCode::kPlugin, what + ": the transport says " + std::to_string(status)};
   }
 }
@@ -54,7 +53,6 @@ Bytes OnePiece(const chr_buf* bufs, size_t count) {
 Lane LaneOf(const replica::PeerMessage& message) {
   if (std::holds_alternative<replica::SnapshotChunk>(message.body)) return Lane::kReplication;
   if (std::holds_alternative<replica::FetchedEntries>(message.body)) return Lane::kReplication;
-  // Alone, as a node that does not know it refuses the whole frame.
   if (std::holds_alternative<replica::FetchEntries>(message.body)) return Lane::kForward;
   const auto* raft = std::get_if<replica::RaftMessage>(&message.body);
   return raft != nullptr && std::holds_alternative<raft::AppendRequest>(raft->message.body) ? Lane::kReplication
@@ -90,7 +88,6 @@ class Links::Outbox final : public replica::Peers {
   Outbox(Links& links, Executor& executor) : links_(links), executor_(executor) {}
 
   void Send(GroupId group, replica::PeerMessage message) override {
-    if (!links_.Understands(message)) return;
     const Key key{message.from, message.to, LaneOf(message)};
     MessageFrame& frame = frames_[key];
     if (!frame.empty() && frame.bytes() + BytesOf(message) + kFrameOverheadBytes > links_.frame_bytes_max_)
@@ -241,23 +238,6 @@ chr_status Links::SendWhole(PeerLane to, const ByteChain& frame) {
   return IfAttached([&] { return table_.send(self_, to.first.value, to.second, bufs.data(), bufs.size()); });
 }
 
-// An older release rejects the whole frame around a message that it does not know.
-bool Links::Understands(const replica::PeerMessage& message) {
-  if (!std::holds_alternative<replica::DiskStatus>(message.body) &&
-      !std::holds_alternative<replica::CompactionStatus>(message.body) &&
-      !std::holds_alternative<replica::ChunkQuery>(message.body))
-    return true;
-  const std::lock_guard lock(mutex_);
-  const auto known = known_.find(message.to.node());
-  return known != known_.end() && known->second.revision >= 2;
-}
-
-bool Links::TakesPieces(NodeId peer) {
-  const std::lock_guard lock(mutex_);
-  const auto known = known_.find(peer);
-  return known != known_.end() && known->second.takes_pieces;
-}
-
 // Sends a frame behind the lane's backlog, and in pieces if this transport or the peer's finds it too large.
 chr_status Links::SendInOrder(PeerLane to, const ByteChain& frame) {
   if (has_backlog_.load()) {
@@ -268,7 +248,7 @@ chr_status Links::SendInOrder(PeerLane to, const ByteChain& frame) {
       return frame.size() <= frame_bytes_max_ && backlog->second.AddBehind(frame) ? CHR_OK : CHR_E_BUSY;
   }
   const chr_status status = frame.size() > frame_bytes_max_ ? CHR_E_INVALID : SendWhole(to, frame);
-  if (status != CHR_E_INVALID || frame.size() > kWholeFrameBytesMax || !TakesPieces(to.first)) return status;
+  if (status != CHR_E_INVALID || frame.size() > kWholeFrameBytesMax) return status;
   const std::lock_guard lock(pieces_mutex_);
   if (!backlogs_.try_emplace(to, SplitIntoPieces(frame)).second) return CHR_E_BUSY;
   has_backlog_.store(true);
@@ -345,8 +325,7 @@ bool Links::MayBeMember(const Peer& peer, uint64_t incarnation) const {
 bool Links::Relays(NodeId peer) {
   const std::lock_guard lock(mutex_);
   const auto known = known_.find(peer);
-  return known != known_.end() && known->second.revision >= kRelayRevision &&
-         MayBeMember(known->second, known->second.incarnation);
+  return known != known_.end() && MayBeMember(known->second, known->second.incarnation);
 }
 
 bool Links::AdmitMember(NodeId peer, const Hello& hello) {
@@ -355,7 +334,6 @@ bool Links::AdmitMember(NodeId peer, const Hello& hello) {
   if (known == known_.end() || !MayBeMember(known->second, hello.incarnation)) return false;
   if (!CheckHello(hello_, hello).ok() || !CheckLife(known->second, hello).ok()) return false;
   known->second.incarnation = hello.incarnation;
-  known->second.revision = hello.revision;
   return true;
 }
 
@@ -436,8 +414,6 @@ Status Links::OnHello(NodeId id, chr_str identity, chr_str hello) {
   if (newcomer) peer.newcomer = true;
   peer.refusal.clear();
   peer.incarnation = theirs->incarnation;
-  peer.revision = theirs->revision;
-  peer.takes_pieces = theirs->version_max >= kPiecesVersion;
   peer.greeting_until = options_.shards.front()->Now() + kGreetingTime;
   options_.shards.front()->Post([this, id, theirs = *theirs] { events_.OnHello(id, theirs); });
   return {};

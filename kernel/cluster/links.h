@@ -104,9 +104,7 @@ class Links final : private Relay::Network {
     Instant greeting_until;    // that process was let in and may be about to connect; until then no other is
     uint64_t present_incarnation = 0;
     std::optional<uint32_t> present_generation;
-    std::string refusal;  // what was logged last of its hello
-    bool takes_pieces = false;
-    uint16_t revision = 0;
+    std::string refusal;    // what was logged last of its hello
     bool newcomer = false;  // it greeted before anybody named it
   };
 
@@ -123,8 +121,6 @@ class Links final : private Relay::Network {
   chr_status IfAttached(Call call);
   chr_status SendWhole(PeerLane to, const ByteChain& frame);
   chr_status SendInOrder(PeerLane to, const ByteChain& frame);
-  bool Understands(const replica::PeerMessage& message);
-  bool TakesPieces(NodeId peer);
   void SendBacklog(PeerLane to);
   void ForgetPieces(NodeId peer);
   Result<Bytes> Assemble(PeerLane from, ByteView piece);

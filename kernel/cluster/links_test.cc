@@ -204,17 +204,14 @@ TEST_F(LinksTest, TheNextFrameMovesWaitingPiecesOnIfTheTransportReportsNoRoom) {
   EXPECT_EQ(ReceivedSizes(two_).at(0), 2 * kFrameMax);
 }
 
-TEST_F(LinksTest, AFrameThatAnOlderPeerCannotTakeIsLoggedNowAndThen) {
-  Hello older;
-  older.version_max = 1;
-  const TestNode three(threads_, network_, NodeId(3), older);
-  threads_.Run();
+TEST_F(LinksTest, AFrameThatIsTooLargeEvenForPiecesIsLoggedNowAndThen) {
   ASSERT_TRUE(one_.links->Attach(TransportWithALimit(), network_.Instance(NodeId(1))).ok());
   static int lines = 0;
   SetLogSink([](LogLevel, const char*, int, std::string_view text) { lines += text.find("too large") != text.npos; });
   ByteChain frame;
-  frame.Append(Bytes::Copy(std::string(kFrameMax + 1, 'x')));
-  for (int i = 0; i < 10; ++i) EXPECT_FALSE(one_.links->Send(NodeId(3), Lane::kForward, frame).ok());
+  const Bytes part = Bytes::Copy(std::string(1 << 20, 'x'));
+  while (frame.size() <= kWholeFrameBytesMax) frame.Append(part);
+  for (int i = 0; i < 10; ++i) EXPECT_FALSE(one_.links->Send(NodeId(2), Lane::kForward, frame).ok());
   SetLogSink(nullptr);
   EXPECT_EQ(lines, 4) << "the 1st, 2nd, 4th and 8th";
 }
@@ -401,18 +398,30 @@ TEST_F(StrangersTest, AreLetInByTheFewUntilTheyCanBeReachedOrAreGivenUp) {
 }
 
 TEST(HelloTest, SurvivesItsEncodingAndRefusesWhatIsNone) {
-  const Hello hello{1, 3, 77, "cluster", "chronik 0.1.0", "host:9192", 4};
+  const Hello hello{1, 3, 77, "cluster", "chronik 0.5.0", "host:9192", 4, 5, 6};
   std::vector<uint8_t> bytes = EncodeHello(hello);
   EXPECT_EQ(*DecodeHello(bytes), hello);
   bytes.push_back(0);  // a later version's field
   EXPECT_EQ(*DecodeHello(bytes), hello);
   bytes.pop_back();
-  const size_t released_size = bytes.size() - 3 * sizeof(uint16_t);
-  EXPECT_EQ(DecodeHello({bytes.data(), released_size})->revision, 0);
-  EXPECT_EQ(DecodeHello({bytes.data(), released_size})->highest_cluster_version, 1);
-  for (size_t size = 0; size < released_size; ++size) EXPECT_FALSE(DecodeHello({bytes.data(), size}).ok()) << size;
+  for (size_t size = 0; size < bytes.size(); ++size) EXPECT_FALSE(DecodeHello({bytes.data(), size}).ok()) << size;
   bytes[0] ^= 1;
   EXPECT_FALSE(DecodeHello(bytes).ok());
+}
+
+TEST(HelloTest, AReleaseBeforeTheOldestIsRefusedByName) {
+  Hello hello;
+  hello.software = "chronik 0.4.0";
+  std::vector<uint8_t> bytes = EncodeHello(hello);
+  const size_t revision_at = bytes.size() - (3 * sizeof(uint16_t));
+  ASSERT_EQ(bytes[revision_at], 3) << "release 0.5.0 reads it";
+  bytes[revision_at] = 2;
+  for (const size_t size : {bytes.size(), revision_at}) {  // the first release sends no revision
+    const Result<Hello> decoded = DecodeHello({bytes.data(), size});
+    ASSERT_FALSE(decoded.ok());
+    EXPECT_EQ(decoded.error().code, ErrorCode::kUnsupportedVersion);
+    EXPECT_THAT(decoded.error().message, testing::AllOf(HasSubstr("chronik 0.4.0"), HasSubstr("0.5.0 or later")));
+  }
 }
 
 class CallsTest : public LinksTest {
@@ -487,10 +496,10 @@ TEST_F(CallsTest, AMethodThatIsNotKnownIsSaidToBe) {
 
 TEST_F(CallsTest, ANoticeArrives) {
   std::string notice;
-  two_.calls->Handle(Topic::kLeaders, [&](NodeId from, ByteView bytes) {
+  two_.calls->Handle(Topic::kClaims, [&](NodeId from, ByteView bytes) {
     notice = std::to_string(from.value) + std::string(AsText(bytes));
   });
-  one_.shards[0]->Post([this] { one_.calls->Notify(NodeId(2), Topic::kLeaders, AsBytes(" leads")); });
+  one_.shards[0]->Post([this] { one_.calls->Notify(NodeId(2), Topic::kClaims, AsBytes(" leads")); });
   threads_.Run();
   EXPECT_EQ(notice, "1 leads");
 }

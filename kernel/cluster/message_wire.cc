@@ -34,14 +34,14 @@ enum class Type : uint8_t {
   kSnapshotChunk = 10,
   kFetchEntries = 11,
   kFetchedEntries = 12,
-  kArchivedAppend = 13,  // from cluster version 2 on, like the next one
+  kArchivedAppend = 13,
   kArchiveUnreadable = 14,
-  kQuietRequest = 15,  // a heartbeat with `quiet`; only to nodes that send pulses, like the next one
+  kQuietRequest = 15,  // a heartbeat with `quiet`
   kQuietResponse = 16,
-  kDiskStatus = 17,  // only to nodes of revision 2, like those that follow
+  kDiskStatus = 17,
   kCompactionStatus = 18,
   kChunkQuery = 19,
-  kSettledStatus = 20,  // a CompactionStatus with `settled`; from cluster version 4 on
+  kSettledStatus = 20,  // a CompactionStatus with `settled`
 };
 
 void Put(WireWriter& out, EntryId id) {
@@ -387,7 +387,7 @@ class Decoder {
   ReplicaId to_;
 };
 
-// The messages of revision 2. Returns false for any other.
+// Returns false unless the message is a DiskStatus, a CompactionStatus or a ChunkQuery.
 bool PutStatus(WireWriter& out, GroupId group, const PeerMessage& message) {
   if (const auto* disk = std::get_if<replica::DiskStatus>(&message.body)) {
     out.Put(static_cast<uint8_t>(Type::kDiskStatus));

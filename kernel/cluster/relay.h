@@ -3,7 +3,7 @@
 // peer is connected: it gets the metadata, replicates and answers calls. Drives Routes.
 //
 // Frame: u8 version, u8 kind, u8 type, u64 source, u64 target. A probe and its reply go on with u64 run and a hello;
-// the third type with a whole frame. A frame passes one relay at most, and all three nodes are members of revision 3.
+// the third type with a whole frame. A frame passes one relay at most, and all three nodes are members.
 //
 // Home shard's thread, unless a method says otherwise.
 #pragma once
@@ -36,7 +36,7 @@ class Relay {
     virtual Hello OwnHello() = 0;
     // The other members; none once the transport has stopped.
     virtual std::vector<NodeId> Members() = 0;
-    // Whether the peer is a member, and of a release that relays.
+    // Whether the peer is a member.
     virtual bool Relays(NodeId peer) = 0;
     // Whether this is the hello of the member's present data directory. If so, it counts as the peer's latest.
     virtual bool AdmitMember(NodeId peer, const Hello& hello) = 0;

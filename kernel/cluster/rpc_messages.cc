@@ -14,7 +14,7 @@ constexpr size_t kMarkersMax = 1 << 20;
 constexpr size_t kMarkerBytes = 16 + 4 + 8 + 8 + 2 + 4 + 1;
 
 constexpr uint8_t kMarkerCommits = 1;
-constexpr uint8_t kMarkerEpochIsNew = 2;  // not in kWriteMarkersV1
+constexpr uint8_t kMarkerEpochIsNew = 2;
 
 // Readers ignore flags that they do not know.
 constexpr uint8_t kClaimLeads = 1;
@@ -214,7 +214,6 @@ void Read(WireReader& in, LogReportsRequest& message) {
   TakeIds(in, message.groups);
 }
 
-// Older releases take any value but 0 for a voter.
 constexpr uint8_t kVotesBelowFloor = 2;
 
 void Write(WireWriter& out, const LogReportsResponse& message) {
@@ -444,32 +443,6 @@ void Read(WireReader& in, GivenUpNotice& message) { message.incarnation = in.Tak
 
 void Write(WireWriter& out, const PulseNotice& message) { out.Put(message.epoch); }
 void Read(WireReader& in, PulseNotice& message) { message.epoch = in.Take<uint64_t>(); }
-
-void Write(WireWriter& out, const LeadersNotice& message) {
-  for (const auto& [group, epoch] : message.epochs) {
-    out.PutVarint(group.value);
-    PutEpoch(out, epoch);
-  }
-}
-
-void Read(WireReader& in, LeadersNotice& message) {
-  while (in.ok() && in.left() > 0) {
-    const GroupId group(in.TakeVarint());
-    message.epochs[group] = TakeEpoch(in);
-  }
-}
-
-void Write(WireWriter& out, const InSyncNotice& message) {
-  out.PutVarint(message.group.value);
-  PutEpoch(out, message.epoch);
-  for (const NodeId node : message.nodes) out.PutVarint(node.value);
-}
-
-void Read(WireReader& in, InSyncNotice& message) {
-  message.group = GroupId(in.TakeVarint());
-  message.epoch = TakeEpoch(in);
-  while (in.ok() && in.left() > 0) message.nodes.emplace_back(in.TakeVarint());
-}
 
 void Write(WireWriter& out, const RetiredNotice& message) { out.PutVarint(message.generation); }
 void Read(WireReader& in, RetiredNotice& message) { message.generation = in.TakeVarint(); }

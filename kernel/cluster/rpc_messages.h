@@ -64,12 +64,12 @@ struct HighWatermarksRequest {
   std::vector<GroupId> groups;
 };
 
-// The high watermarks of the requested groups that the node leads.
+// An offset for each of the requested groups that the node leads.
 struct HighWatermarksResponse {
   std::map<GroupId, Offset> offsets;
 };
 
-// The same with the log start offsets, for a HighWatermarksRequest.
+// Response to kLogBounds, for a HighWatermarksRequest.
 struct LogBoundsResponse {
   HighWatermarksResponse starts;
   HighWatermarksResponse ends;
@@ -120,18 +120,6 @@ struct ClaimsNotice {
   Claims claims;
 };
 
-// For release 0.1.0, like the next: groups that the sender leads, with their epochs. An empty notice asks the receiver
-// for its own.
-struct LeadersNotice {
-  std::map<GroupId, int32_t> epochs;
-};
-
-struct InSyncNotice {
-  GroupId group;
-  int32_t epoch = 0;
-  std::vector<NodeId> nodes;
-};
-
 struct RetiredNotice {
   uint64_t generation = 0;
 };
@@ -170,8 +158,6 @@ CHRONIK_RPC_MESSAGE(LogEndsResponse);
 CHRONIK_RPC_MESSAGE(GivenUpNotice);
 CHRONIK_RPC_MESSAGE(PulseNotice);
 CHRONIK_RPC_MESSAGE(ClaimsNotice);
-CHRONIK_RPC_MESSAGE(LeadersNotice);
-CHRONIK_RPC_MESSAGE(InSyncNotice);
 CHRONIK_RPC_MESSAGE(RetiredNotice);
 CHRONIK_RPC_MESSAGE(ClusterIdNotice);
 CHRONIK_RPC_MESSAGE(SizesRequest);

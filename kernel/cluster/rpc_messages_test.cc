@@ -72,8 +72,6 @@ TEST(RpcMessages, Leadership) {
   ExpectBytes(TransferRequest{GroupId(5), NodeId(2), std::chrono::milliseconds(300)}, "05 02 ac02");
   ExpectBytes(model::LeaderInfo{NodeId(2), 7}, "02 07");
   ExpectBytes(PulseNotice{1}, "0100000000000000");
-  ExpectBytes(LeadersNotice{{{GroupId(5), 1}, {GroupId(6), 2}}}, "05 01 06 02");
-  ExpectBytes(InSyncNotice{GroupId(5), 1, {NodeId(2), NodeId(3)}}, "05 01 02 03");
   const model::LeaderClaim claim{7, {ReplicaId(NodeId(1), 0)}, false, true};
   ExpectBytes(ClaimsNotice{ClaimsNotice::Kind::kFull, 9, {{GroupId(5), claim}, {GroupId(6), std::nullopt}}},
               "01 0900000000000000 02 05 05 07 01 01 06 00");

@@ -160,7 +160,7 @@ std::vector<OptionSpec> OAuthOptions() {
        .doc = "The claim that lists the user's groups, such as `groups` or `realm_access.roles`. The ACLs of `Group:NAME` "
               "then apply to its members. Empty: tokens give no groups.",
        .may_be_empty = true,
-       .scope = Scope::kCluster, .fills = {&OAuthSettings::groups_claim, &model::Settings::groups_claim}},
+       .scope = Scope::kCluster, .fills = {&OAuthSettings::groups_claim}},
       {.section = "security.oauth", .key = "groups_required", .type = kBool, .default_text = "false", .range = "",
        .doc = "Refuses a token without `groups_claim`; true by default once that is set. With false, the user of such a token "
               "has no groups, and no group's `deny` applies.",

@@ -18,7 +18,7 @@ std::vector<NodeId> ClusterState::in_sync(GroupId group) const {
   std::vector<NodeId> nodes;
   for (const ReplicaId member : claim->in_sync) {
     const bool replaced = member.generation() < image->MemberOf(partition, member.node()).generation();
-    if (!replaced || claim->legacy || CHRONIK_MUTANT(lost_disk_stays_in_sync)) nodes.push_back(member.node());
+    if (!replaced || CHRONIK_MUTANT(lost_disk_stays_in_sync)) nodes.push_back(member.node());
   }
   std::sort(nodes.begin(), nodes.end());
   nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());

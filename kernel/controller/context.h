@@ -30,9 +30,7 @@ struct Context {
   bool serving() const { return phase == Phase::kServing; }
   bool stopping() const { return phase == Phase::kStopping; }
   const ClusterState& state() const { return states.front(); }
-  bool archives() const {
-    return environment.sink != nullptr && state().image->cluster_version() >= metadata::kArchiveVersion;
-  }
+  bool archives() const { return environment.sink != nullptr; }
 
   // Applies `change(ClusterState&)` to shard 0's copy at once, and to each other copy on its shard.
   template <class Change>

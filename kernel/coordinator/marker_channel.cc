@@ -33,15 +33,14 @@ Callback<model::Errors> WithDeadline(Executor& executor, Duration timeout, Callb
 MarkerChannel::MarkerChannel(controller::Controller& controller, Router<GroupHost>& groups,
                              TransactionMarkers* local_writer)
     : controller_(controller), groups_(groups), local_writer_(local_writer != nullptr ? *local_writer : *this) {
-  for (const auto method : {cluster::Method::kWriteMarkersV1, cluster::Method::kWriteMarkers}) {
-    cluster::Serve<cluster::WriteMarkersRequest, cluster::WriteMarkersResponse>(
-        controller.context().calls, method, [this](NodeId, cluster::WriteMarkersRequest request, auto respond) {
-          local_writer_.WriteMarkersHere(ShardId(0), std::move(request.markers),
-                                         [respond = std::move(respond)](model::Errors errors) mutable {
-                                           respond(cluster::WriteMarkersResponse{std::move(errors)});
-                                         });
-        });
-  }
+  cluster::Serve<cluster::WriteMarkersRequest, cluster::WriteMarkersResponse>(
+      controller.context().calls, cluster::Method::kWriteMarkers,
+      [this](NodeId, cluster::WriteMarkersRequest request, auto respond) {
+        local_writer_.WriteMarkersHere(ShardId(0), std::move(request.markers),
+                                       [respond = std::move(respond)](model::Errors errors) mutable {
+                                         respond(cluster::WriteMarkersResponse{std::move(errors)});
+                                       });
+      });
 }
 
 void MarkerChannel::Write(ShardId here, const txn::Markers& markers, int32_t coordinator_epoch,
@@ -97,23 +96,14 @@ void MarkerChannel::WriteAt(NodeId leader, ShardId here, cluster::WriteMarkersRe
         here, std::move(request.markers),
         WithDeadline(context.shards.at(here).executor, context.settings.commit_rpc_timeout(), std::move(done)));
   }
-  controller_.CallFrom(here, std::move(done), [this, leader, request = std::move(request)](auto answer) mutable {
-    Send(leader, cluster::Method::kWriteMarkers, std::move(request), std::move(answer));
+  controller_.CallFrom(here, std::move(done), [this, leader, request = std::move(request)](auto answer) {
+    cluster::Call<cluster::WriteMarkersResponse>(
+        controller_.context().calls, leader, cluster::Method::kWriteMarkers, request,
+        controller_.context().settings.commit_rpc_timeout(),
+        [answer = std::move(answer)](Result<cluster::WriteMarkersResponse> response) mutable {
+          answer(response.ok() ? std::move(response->errors) : model::Errors());
+        });
   });
-}
-
-// A node that does not know kWriteMarkers gets the markers without `epoch_is_new`.
-void MarkerChannel::Send(NodeId leader, cluster::Method method, cluster::WriteMarkersRequest request,
-                         Callback<model::Errors> done) {
-  cluster::Call<cluster::WriteMarkersResponse>(
-      controller_.context().calls, leader, method, request, controller_.context().settings.commit_rpc_timeout(),
-      [this, leader, method, request, done = std::move(done)](Result<cluster::WriteMarkersResponse> response) mutable {
-        if (response.ok()) return done(std::move(response->errors));
-        if (response.error().code != ErrorCode::kUnsupportedVersion || method == cluster::Method::kWriteMarkersV1)
-          return done({});
-        for (model::TransactionMarker& marker : request.markers) marker.epoch_is_new = false;
-        Send(leader, cluster::Method::kWriteMarkersV1, std::move(request), std::move(done));
-      });
 }
 
 // In __consumer_offsets the group coordinator writes the marker, because it decides the fate of pending offsets.

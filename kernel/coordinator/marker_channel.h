@@ -31,7 +31,6 @@ class MarkerChannel final : public partition::TransactionMarkers {
  private:
   // `done` gets no outcomes if they are unknown.
   void WriteAt(NodeId leader, ShardId here, cluster::WriteMarkersRequest request, Callback<model::Errors> done);
-  void Send(NodeId leader, cluster::Method method, cluster::WriteMarkersRequest request, Callback<model::Errors> done);
 
   controller::Controller& controller_;
   Router<GroupHost>& groups_;

@@ -10,7 +10,7 @@ OverrunExchange::OverrunExchange(controller::Context& context) : context_(contex
                               [this](NodeId /*from*/, const Overrun& overrun) { Note(overrun); });
 }
 
-// Nodes of earlier releases drop the notice.
+// Nodes of release 0.5.0 drop the notice.
 void OverrunExchange::Announce(const Overrun& overrun) {
   context_.executor.Post([this, overrun] {
     if (!Note(overrun)) return;

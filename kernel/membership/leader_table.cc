@@ -11,8 +11,6 @@ void LeaderTable::Set(NodeId node, GroupId group, const model::LeaderClaim& clai
   entry.highest_epoch = std::max(entry.highest_epoch, claim.epoch);
   entry.claims.emplace_back(node, claim);
   std::ranges::sort(entry.claims, {}, [](const Claim& c) { return std::pair(c.second.epoch, c.first); });
-  const int32_t newest = entry.claims.back().second.epoch;
-  std::erase_if(entry.claims, [newest](const Claim& c) { return c.second.legacy && c.second.epoch < newest; });
 }
 
 void LeaderTable::Withdraw(NodeId node, GroupId group) {

@@ -14,10 +14,9 @@ namespace {
 
 constexpr GroupId kGroup(2);
 
-model::LeaderClaim ClaimAt(int32_t epoch, bool legacy = false) {
+model::LeaderClaim ClaimAt(int32_t epoch) {
   model::LeaderClaim claim;
   claim.epoch = epoch;
-  claim.legacy = legacy;
   return claim;
 }
 
@@ -53,9 +52,8 @@ TEST(LeaderTableTest, TheHighestStandingClaimWinsInAnyOrderOfArrival) {
   }
 }
 
-TEST(LeaderTableTest, AClaimOfTheFirstReleaseEndsWhenItIsSuperseded) {
+TEST(LeaderTableTest, TheHighestEpochOutlivesItsClaim) {
   LeaderTable table;
-  table.Set(NodeId(1), kGroup, ClaimAt(1, true));
   table.Set(NodeId(2), kGroup, ClaimAt(2));
   table.WithdrawAll(NodeId(2));
   EXPECT_EQ(table.leader(kGroup).leader, NodeId(0));

@@ -24,16 +24,16 @@ bool Contains(const model::StampHistory& history, const model::Stamp& stamp) {
 StampKeeper::StampKeeper(NodeId self, uint64_t incarnation, uint64_t run, model::Stamps stored)
     : self_(self), incarnation_(incarnation), run_(run), stamps_(std::move(stored)) {}
 
-void StampKeeper::OnPeerUp(NodeId peer, bool testifies, const Situation& situation, Output& output) {
-  connected_[peer] = {testifies, std::nullopt};
-  if (testifies) output.tell.push_back(peer);
+void StampKeeper::OnPeerUp(NodeId peer, const Situation& situation, Output& output) {
+  connected_[peer] = {};
+  output.tell.push_back(peer);
   MaybeAdmit(situation, output);
 }
 
 void StampKeeper::Tick(bool wrote, const Situation& situation, Output& output) {
   if (exposed()) return;
   const bool due = stamps_.own.newest().run != run_ || (wrote && !connected_.empty());
-  if (admitted_ && situation.may_stamp && due && !storing_) Raise(output);
+  if (admitted_ && due && !storing_) Raise(output);
   MaybeAdmit(situation, output);
   if (unsaved_ && !storing_) Store(output);
   TellUnconfirmed(output);
@@ -42,7 +42,7 @@ void StampKeeper::Tick(bool wrote, const Situation& situation, Output& output) {
 // Before admission all peers are asked again and again, because they may learn of the voters later.
 void StampKeeper::TellUnconfirmed(Output& output) const {
   for (const auto& [id, peer] : connected_) {
-    if (peer.testifies && (!admitted_ || peer.confirmed_count != durable_.count)) output.tell.push_back(id);
+    if (!admitted_ || peer.confirmed_count != durable_.count) output.tell.push_back(id);
   }
 }
 
@@ -71,21 +71,17 @@ bool StampKeeper::HasMet(const model::MetadataQuorum& quorum) const {
   return static_cast<size_t>(std::ranges::count_if(quorum.voters, met)) * 2 > quorum.voters.size();
 }
 
-// The voters may have changed while this node was away, so a witness's view of them counts too. A peer of release 0.1.0
-// shows that the cluster has no stamps yet.
+// The voters may have changed while this node was away, so a witness's view of them counts too.
 void StampKeeper::MaybeAdmit(const Situation& situation, Output& output) {
   if (admitted_ || exposed()) return;
   const auto vouches = [this](const auto& witness) { return witness.second.leads || HasMet(witness.second); };
-  const auto is_old = [](const auto& peer) { return !peer.second.testifies; };
-  const bool quorum = HasMet(situation.quorum) || std::ranges::any_of(witnesses_, vouches) ||
-                      (!situation.may_stamp && std::ranges::any_of(connected_, is_old));
-  if (!quorum) return;
+  if (!HasMet(situation.quorum) && !std::ranges::any_of(witnesses_, vouches)) return;
   const Instant since = quorum_since_.value_or(situation.now);
   quorum_since_ = since;
-  const auto awaited = [this](const auto& peer) { return peer.second.testifies && !witnesses_.contains(peer.first); };
+  const auto awaited = [this](const auto& peer) { return !witnesses_.contains(peer.first); };
   if (std::ranges::any_of(connected_, awaited) && situation.now - since < kLateWitnessWait) return;
   admitted_ = true;
-  if (situation.may_stamp) Raise(output);
+  Raise(output);
 }
 
 void StampKeeper::Raise(Output& output) {

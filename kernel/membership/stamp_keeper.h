@@ -28,8 +28,6 @@ class StampKeeper {
   struct Situation {
     Instant now;
     model::MetadataQuorum quorum;
-    // The cluster version allows stamps. Release 0.1.0 would drop them from identity.json, and so fake an old copy.
-    bool may_stamp = false;
   };
   struct Output {
     std::vector<NodeId> tell;  // send notice() to each
@@ -47,8 +45,7 @@ class StampKeeper {
   const model::Stamps& stamps() const { return stamps_; }
   model::StampNotice notice() const { return {run_, incarnation_, durable_}; }
 
-  // `testifies` is false for a node of release 0.1.0.
-  void OnPeerUp(NodeId peer, bool testifies, const Situation& situation, Output& output);
+  void OnPeerUp(NodeId peer, const Situation& situation, Output& output);
   void OnPeerDown(NodeId peer) { connected_.erase(peer); }
   // Once admitted, every kStampInterval; more often before. `wrote`: the node has appended since the last tick.
   void Tick(bool wrote, const Situation& situation, Output& output);
@@ -63,7 +60,6 @@ class StampKeeper {
 
  private:
   struct Peer {
-    bool testifies = true;
     std::optional<uint64_t> confirmed_count;  // of the last notice that it answered on this connection
   };
 

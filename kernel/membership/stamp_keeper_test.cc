@@ -19,7 +19,7 @@ class StampKeeperTest : public testing::Test {
  protected:
   StampKeeper& Start(const model::Stamps& stored, uint64_t incarnation = kIncarnation) {
     node_ = std::make_unique<StampKeeper>(kNode, incarnation, ++runs_, stored);
-    node_->OnPeerUp(kWitness, true, situation_, output_);
+    node_->OnPeerUp(kWitness, situation_, output_);
     return *node_;
   }
   // Delivers everything and completes every write.
@@ -47,7 +47,7 @@ class StampKeeperTest : public testing::Test {
     Settle();
   }
 
-  StampKeeper::Situation situation_{{}, {{kNode, kWitness, NodeId(3)}, false}, true};
+  StampKeeper::Situation situation_{{}, {{kNode, kWitness, NodeId(3)}, false}};
   StampKeeper witness_{kWitness, 88, 1000, {}};
   std::unique_ptr<StampKeeper> node_;
   StampKeeper::Output output_;
@@ -112,7 +112,7 @@ TEST_F(StampKeeperTest, ManyRestartsAndANewDirectoryAccuseNobody) {
 }
 
 TEST_F(StampKeeperTest, AdmissionNeedsAMajorityAndWaitsBrieflyForOtherPeers) {
-  Start({}).OnPeerUp(NodeId(3), true, situation_, output_);
+  Start({}).OnPeerUp(NodeId(3), situation_, output_);
   node_->Tick(false, situation_, output_);
   EXPECT_FALSE(node_->admitted());
   Settle();
@@ -120,16 +120,6 @@ TEST_F(StampKeeperTest, AdmissionNeedsAMajorityAndWaitsBrieflyForOtherPeers) {
   situation_.now += std::chrono::seconds(1);
   node_->Tick(false, situation_, output_);
   EXPECT_TRUE(node_->admitted());
-}
-
-TEST_F(StampKeeperTest, BelowClusterVersion2NothingIsStampedAndTheFirstReleaseIsNotAsked) {
-  situation_.may_stamp = false;
-  StampKeeper node(kNode, kIncarnation, 1, {});
-  node.OnPeerUp(kWitness, false, situation_, output_);
-  node.Tick(true, situation_, output_);
-  EXPECT_TRUE(node.admitted());
-  EXPECT_FALSE(output_.store);
-  EXPECT_TRUE(output_.tell.empty());
 }
 
 }  // namespace

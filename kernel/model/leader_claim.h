@@ -17,7 +17,6 @@ struct LeaderClaim {
   bool read_only = false;      // the only replica cannot write
   bool reconfiguring = false;  // a change of voters is not committed yet, so the ISR may include a future voter
   bool move_stalled = false;   // a reassignment has made no progress for replica_lag_max
-  bool legacy = false;         // from release 0.1.0, which never withdraws a claim
   LogLosses losses = {};       // for the group coordinators; nodes before release 0.6.0 cannot read them
   friend bool operator==(const LeaderClaim&, const LeaderClaim&) = default;
 };

@@ -47,7 +47,7 @@ struct NodeStatus {
   std::vector<NodeId> connected;
   std::map<GroupId, ReplicaFault> faults;
   std::optional<ArchiveCondition> archive = {};  // empty unless the node archives
-  std::optional<NodeEvidence> evidence = {};     // from revision 2 on
+  std::optional<NodeEvidence> evidence = {};
   friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
 };
 

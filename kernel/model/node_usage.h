@@ -36,7 +36,7 @@ struct StoreUsage {
 struct StorageUsage {
   static constexpr size_t kHomelessMax = 1000;
 
-  std::vector<StoreUsage> stores;  // empty if the node has only the default store, or is of release 0.3.0 or older
+  std::vector<StoreUsage> stores;  // empty if the node has only the default store
   ReplicaSizes homeless = {};      // some of the replicas that are assigned to it, and that none of its stores takes
   friend bool operator==(const StorageUsage&, const StorageUsage&) = default;
 };
@@ -49,8 +49,8 @@ struct NodeUsage {
   uint64_t used_bytes = 0;
   std::map<GroupId, uint64_t> largest;      // the sizes of its largest replicas that are not empty
   bool evening_out = false;                 // of the metadata's leader: see planner::ClusterCondition
-  std::optional<NodeTraffic> traffic = {};  // once it has measured for a window; from revision 2 on
-  StorageUsage storage = {};                // travels in a notice of its own, which older releases ignore
+  std::optional<NodeTraffic> traffic = {};  // once it has measured for a window
+  StorageUsage storage = {};                // travels in a notice of its own
   friend bool operator==(const NodeUsage&, const NodeUsage&) = default;
 };
 

@@ -31,8 +31,7 @@ struct Settings {
   uint16_t port = 9092;
   std::vector<metadata::Endpoint> listeners;  // see metadata::Broker::listeners
   bool authorization = false;                 // only shown to clients
-  std::string groups_claim;                   // of tokens; for warnings
-  bool clients_have_groups = false;           // from that claim, or possibly from an authenticator plugin; likewise
+  bool clients_have_groups = false;           // from tokens, or possibly from an authenticator plugin; for warnings
   std::string rack;
   metadata::ClusterVersion highest_cluster_version = metadata::kNewestClusterVersion;  // lower with --version-compat
   bool fetch_from_followers = false;

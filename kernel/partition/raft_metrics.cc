@@ -21,11 +21,9 @@ const char* NameOf(cluster::Method method) {
     case cluster::Method::kTransferLeadership: return "transfer_leadership";
     case cluster::Method::kDescribeQuorum: return "describe_quorum";
     case cluster::Method::kAskTransaction: return "ask_transaction";
-    case cluster::Method::kWriteMarkersV1:
     case cluster::Method::kWriteMarkers: return "write_markers";
     case cluster::Method::kMetadataEnd: return "metadata_end";
-    case cluster::Method::kLogBounds:
-    case cluster::Method::kHighWatermarks: return "high_watermarks";
+    case cluster::Method::kLogBounds: return "high_watermarks";
     case cluster::Method::kGroupLags: return "group_lags";
     case cluster::Method::kLogReports: return "log_reports";
     case cluster::Method::kDatacenterLags: return "datacenter_lags";
@@ -35,10 +33,8 @@ const char* NameOf(cluster::Method method) {
     case cluster::Method::kHeldRecords: return "held_records";
     case cluster::Method::kSyncShares: return "sync_shares";
     case cluster::Method::kWriteDeadLetters: return "write_dead_letters";
-    case cluster::Method::kFullLinkReports:
-    case cluster::Method::kLinkReports: return "link_reports";
-    case cluster::Method::kCopyOffsets:
-    case cluster::Method::kLinkOffsets: return "link_offsets";
+    case cluster::Method::kFullLinkReports: return "link_reports";
+    case cluster::Method::kCopyOffsets: return "link_offsets";
     case cluster::Method::kCopiedEnd: return "copied_end";
     case cluster::Method::kReplicaSizes: return "replica_sizes";
     case cluster::Method::kUndelete: return "undelete";

@@ -82,7 +82,7 @@ Controller::Controller(const model::Settings& settings, Environment& environment
                .topic_defaults = {settings, EntryBytesMax(settings, *environment.store)},
                .states = std::vector(shards.size(), ClusterState{settings.node_id}),
                .stores = {StoresOf(settings, environment), environment.shards, settings.balancer.disk_high_percent}},
-      statuses_(context_, guard_, managers, store_monitor_, recovery_limits.windows()),
+      statuses_(context_, managers, store_monitor_, recovery_limits.windows()),
       throttles_(context_, metadata_, usages_, recovery_limits),
       leaders_(context_, guard_, log_, metrics),
       reporter_(context_, {identity_, metadata_, peers_, guard_, membership_, statuses_, decommissioner_, upgrades_,

@@ -116,11 +116,11 @@ class Controller final : private MetadataEvents, private cluster::LinkEvents {
   ClientSettings clients_{context_, metadata_};
 
   StoreMonitor store_monitor_{context_, metadata_, managers_};
-  SelfTests self_tests_{context_, guard_, store_monitor_};
+  SelfTests self_tests_{context_, store_monitor_};
   StatusExchange statuses_;
-  UsageExchange usages_{context_, guard_};
-  SizeExchange sizes_{context_, usages_};
-  PulseExchange pulses_{context_, guard_};
+  UsageExchange usages_{context_};
+  SizeExchange sizes_{context_};
+  PulseExchange pulses_{context_};
   MajorityCheck majorities_{context_, self_tests_, statuses_};
   NodeMonitor nodes_{context_, statuses_, usages_};
   Throttles throttles_;

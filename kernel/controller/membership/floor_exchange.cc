@@ -119,10 +119,7 @@ std::optional<std::vector<NodeId>> FloorExchange::OthersOf(GroupId group, const 
   }
   if (const auto asked = only_asked_.find(group); asked != only_asked_.end())
     std::erase_if(others, [&](NodeId node) { return std::ranges::count(asked->second, node) == 0; });
-  // Release 0.1.0 cannot report.
-  std::erase_if(others, [this](NodeId node) {
-    return node == context_.self() || (context_.state().IsAlive(node) && guard_.RevisionOf(node) == 0);
-  });
+  std::erase(others, context_.self());
   return others;
 }
 
@@ -232,7 +229,7 @@ void FloorExchange::Release(GroupId group, const raft::Floor& floor) {
 }
 
 void FloorExchange::Ask(NodeId peer, std::vector<GroupId> groups) {
-  if (guard_.RevisionOf(peer) == 0 || !asked_.insert(peer).second) return;
+  if (!asked_.insert(peer).second) return;
   if (run_ == 0) run_ = context_.environment.random_seed(kMetaGroup);
   cluster::Call<LogReportsResponse>(context_.calls, peer, cluster::Method::kLogReports,
                                     LogReportsRequest{run_, std::move(groups)}, kReportTimeout,

@@ -96,7 +96,7 @@ void MetadataClient::CatchUp(Callback<Status> done, Duration timeout) {
           [done = std::move(done)](const Result<metadata::Effect>& effect) mutable { done(StatusOf(effect)); });
 }
 
-// This is Raft's ReadIndex, from a follower. A leader of an older release tells its commit index without proof.
+// This is Raft's ReadIndex, from a follower.
 void MetadataClient::ConfirmCurrent(Callback<Status> done) {
   const Instant deadline = context_.executor.Now() + kConfirmCurrentTimeout;
   Callback<Result<cluster::Proposed>> await =
@@ -107,15 +107,8 @@ void MetadataClient::ConfirmCurrent(Callback<Status> done) {
       };
   const NodeId to = leader();
   if (to == NodeId(0) || to == context_.self()) return ReadCommitted(std::move(await));
-  if (guard_.RevisionOf(to) >= cluster::kRelayRevision) {
-    return cluster::Call(context_.calls, to, cluster::Method::kMetadataCommit, cluster::Empty{}, kConfirmCurrentTimeout,
-                         std::move(await));
-  }
-  cluster::Call<model::QuorumReport>(
-      context_.calls, to, cluster::Method::kDescribeQuorum, cluster::Empty{}, kConfirmCurrentTimeout,
-      [await = std::move(await)](const Result<model::QuorumReport>& quorum) mutable {
-        quorum.ok() ? await(cluster::Proposed{{quorum->commit_index, Term{}}}) : await(quorum.error());
-      });
+  cluster::Call(context_.calls, to, cluster::Method::kMetadataCommit, cluster::Empty{}, kConfirmCurrentTimeout,
+                std::move(await));
 }
 
 void MetadataClient::ReadCommitted(Callback<Result<cluster::Proposed>> done) {

@@ -65,9 +65,7 @@ void StampExchange::WhenAdmitted(Task task) {
 }
 
 StampExchange::Keeper::Situation StampExchange::Situation() const {
-  Keeper::Situation situation{context_.executor.Now(),
-                              {{}, metadata_.leads()},
-                              identity_.life().cluster_version >= metadata::kSelfManagingVersion};
+  Keeper::Situation situation{context_.executor.Now(), {{}, metadata_.leads()}};
   if (const raft::RaftGroup* const raft = metadata_.raft()) {
     for (const ReplicaId voter : raft->configuration().voters) situation.quorum.voters.push_back(voter.node());
   }
@@ -86,7 +84,7 @@ bool StampExchange::TellIfGivenUp(NodeId peer) {
 void StampExchange::OnPeer(NodeId peer, bool up) {
   if (!up || TellIfGivenUp(peer)) return keeper_.OnPeerDown(peer);
   Keeper::Output output;
-  keeper_.OnPeerUp(peer, guard_.RevisionOf(peer) > 0, Situation(), output);
+  keeper_.OnPeerUp(peer, Situation(), output);
   CarryOut(output);
 }
 

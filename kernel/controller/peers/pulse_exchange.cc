@@ -13,9 +13,8 @@
 namespace chronik::controller {
 
 // Two missed pulses are less than an election timeout, which leaves a live leader time to answer its woken followers.
-PulseExchange::PulseExchange(Context& context, const ClusterGuard& guard)
+PulseExchange::PulseExchange(Context& context)
     : context_(context),
-      guard_(guard),
       ticks_per_pulse_(
           std::max(1U, partition::IdleHeartbeatTicks(context.settings) / context.settings.heartbeat_ticks)),
       liveness_(2 * ticks_per_pulse_),
@@ -51,12 +50,9 @@ void PulseExchange::AskShards() {
   });
 }
 
-// Release 0.1.0 neither gets nor sends pulses, so groups with a running replica there stay awake.
 void PulseExchange::Send(uint64_t epoch) {
   const Bytes notice = cluster::Encode(cluster::PulseNotice{epoch});
-  for (const NodeId peer : context_.state().connected) {
-    if (guard_.RevisionOf(peer) > 0) context_.calls.Notify(peer, cluster::Topic::kPulse, notice);
-  }
+  for (const NodeId peer : context_.state().connected) context_.calls.Notify(peer, cluster::Topic::kPulse, notice);
 }
 
 void PulseExchange::Publish(NodeId node, bool live) {

@@ -7,14 +7,14 @@
 #include <cstdint>
 
 #include "kernel/base/timer.h"
-#include "kernel/controller/membership/cluster_guard.h"
+#include "kernel/controller/context.h"
 #include "kernel/membership/node_liveness.h"
 
 namespace chronik::controller {
 
 class PulseExchange {
  public:
-  PulseExchange(Context& context, const ClusterGuard& guard);
+  PulseExchange(Context& context);
 
   // The node has begun to serve.
   void Start();
@@ -27,7 +27,6 @@ class PulseExchange {
   void Publish(NodeId node, bool live);
 
   Context& context_;
-  const ClusterGuard& guard_;
   const uint32_t ticks_per_pulse_;  // a tick is a heartbeat interval here
   membership::NodeLiveness liveness_;
   uint64_t first_epoch_ = 0;

@@ -15,8 +15,7 @@ constexpr std::chrono::milliseconds kSelfTestCallTime{2500};
 
 }  // namespace
 
-SelfTests::SelfTests(Context& context, const ClusterGuard& guard, StoreMonitor& store)
-    : context_(context), guard_(guard), store_(store) {
+SelfTests::SelfTests(Context& context, StoreMonitor& store) : context_(context), store_(store) {
   using cluster::Empty;
   cluster::Serve<Empty, Empty>(context.calls, cluster::Method::kPing,
                                [](NodeId, Empty, auto respond) { respond(Empty{}); });
@@ -25,8 +24,7 @@ SelfTests::SelfTests(Context& context, const ClusterGuard& guard, StoreMonitor& 
 }
 
 void SelfTests::AskPeers(Callback<Results> done) {
-  std::vector<NodeId> peers(context_.state().connected.begin(), context_.state().connected.end());
-  std::erase_if(peers, [this](NodeId peer) { return !Supports(peer); });
+  const std::vector<NodeId> peers(context_.state().connected.begin(), context_.state().connected.end());
   auto finish = [peers, done = std::move(done)](const std::vector<model::SelfTest>& tests) mutable {
     Results results;
     for (size_t i = 0; i < peers.size(); ++i) results[peers[i]] = tests[i];
@@ -55,7 +53,6 @@ void SelfTests::Run(Callback<Result<model::SelfTest>> done) {
   GatherAll<bool>(peers.size() + 1, std::move(finish), [&](size_t i, Callback<bool> slot) {
     if (i == peers.size()) return store_.Test(kSelfTestTime, std::move(slot));
     if (context_.links.IsRelayed(peers[i])) return slot(false);  // the relay may be the node that is to stop
-    if (!Supports(peers[i])) return slot(true);
     cluster::Call<cluster::Empty>(
         context_.calls, peers[i], cluster::Method::kPing, cluster::Empty{}, kSelfTestTime,
         [slot = std::move(slot)](const Result<cluster::Empty>& pong) mutable { slot(pong.ok()); });

@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "kernel/controller/membership/cluster_guard.h"
+#include "kernel/controller/context.h"
 #include "kernel/controller/peers/store_monitor.h"
 
 namespace chronik::controller {
@@ -14,17 +14,15 @@ class SelfTests {
  public:
   using Results = std::map<NodeId, model::SelfTest>;
 
-  SelfTests(Context& context, const ClusterGuard& guard, StoreMonitor& store);
+  SelfTests(Context& context, StoreMonitor& store);
 
-  // A peer that does not answer has failed. Peers of releases without the test are left out.
+  // A peer that does not answer has failed.
   void AskPeers(Callback<Results> done);
 
  private:
   void Run(Callback<Result<model::SelfTest>> done);
-  bool Supports(NodeId peer) const { return guard_.RevisionOf(peer) >= 2; }
 
   Context& context_;
-  const ClusterGuard& guard_;
   StoreMonitor& store_;
 };
 

@@ -21,7 +21,7 @@ Callback<std::vector<model::ReplicaSizes>> MergeSizes(Callback<model::ReplicaSiz
 
 }  // namespace
 
-SizeExchange::SizeExchange(Context& context, const UsageExchange& usages) : context_(context), usages_(usages) {
+SizeExchange::SizeExchange(Context& context) : context_(context) {
   cluster::Serve<cluster::SizesRequest, cluster::SizesResponse>(
       context.calls, cluster::Method::kReplicaSizes,
       [this](NodeId, const cluster::SizesRequest& request, auto respond) {
@@ -52,21 +52,10 @@ void SizeExchange::AskPeers(const std::vector<GroupId>& groups, Callback<model::
     const auto& [peer, request] = *next++;
     cluster::Call<cluster::SizesResponse>(
         context_.calls, peer, cluster::Method::kReplicaSizes, request, kSizesTimeout,
-        [this, peer, asked = request.groups,
-         slot = std::move(slot)](const Result<cluster::SizesResponse>& sizes) mutable {
-          if (sizes.ok()) return slot(sizes->bytes);
-          slot(sizes.error().code == ErrorCode::kUnsupportedVersion ? Estimate(peer, asked) : model::ReplicaSizes());
+        [slot = std::move(slot)](const Result<cluster::SizesResponse>& sizes) mutable {
+          slot(sizes.ok() ? sizes->bytes : model::ReplicaSizes());
         });
   });
-}
-
-// Releases up to 0.3.0 report only their largest replicas.
-model::ReplicaSizes SizeExchange::Estimate(NodeId peer, const std::vector<GroupId>& groups) const {
-  const model::NodeUsage* const usage = usages_.UsageOf(peer);
-  model::ReplicaSizes sizes;
-  for (const GroupId group : groups)
-    sizes[group] = usage != nullptr && usage->largest.contains(group) ? usage->largest.at(group) : 0;
-  return sizes;
 }
 
 void SizeExchange::AskShards(const std::vector<GroupId>& groups, Callback<model::ReplicaSizes> done) {

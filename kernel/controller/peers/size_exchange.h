@@ -5,14 +5,13 @@
 #include <vector>
 
 #include "kernel/controller/context.h"
-#include "kernel/controller/peers/usage_exchange.h"
 #include "kernel/model/node_usage.h"
 
 namespace chronik::controller {
 
 class SizeExchange {
  public:
-  SizeExchange(Context& context, const UsageExchange& usages);
+  explicit SizeExchange(Context& context);
 
   // Both leave out a group if no replica of it is open or answers.
   void AskPeers(const std::vector<GroupId>& groups, Callback<model::ReplicaSizes> done);
@@ -21,10 +20,7 @@ class SizeExchange {
   std::vector<NodeId> SourcesOf(GroupId group) const;
 
  private:
-  model::ReplicaSizes Estimate(NodeId peer, const std::vector<GroupId>& groups) const;
-
   Context& context_;
-  const UsageExchange& usages_;
 };
 
 }  // namespace chronik::controller

@@ -33,14 +33,12 @@ bool HasFault(const model::NodeStatus& status, model::ReplicaFault kind) {
 
 }  // namespace
 
-StatusExchange::StatusExchange(Context& context, const ClusterGuard& guard,
-                               const partition::PartitionManagers& managers, StoreMonitor& monitor,
+StatusExchange::StatusExchange(Context& context, const partition::PartitionManagers& managers, StoreMonitor& monitor,
                                replica::PeerWindows& windows)
     : context_(context),
-      guard_(guard),
       managers_(managers),
       monitor_(monitor),
-      vitals_(context, guard, monitor, windows),
+      vitals_(context, monitor, windows),
       heartbeat_timer_(context.executor),
       inspect_timer_(context.executor) {
   std::string settings;
@@ -115,34 +113,17 @@ void StatusExchange::Heartbeat() {
   heartbeat_timer_.Start(kStatusInterval, [this] { Heartbeat(); });
 }
 
-// An older release cannot read the evidence, and would take an unreadable tier for a failed disk.
 model::NodeStatus StatusExchange::StatusFor(NodeId peer) const {
   model::NodeStatus status = own_;
   if (context_.archives()) status.archive = context_.archive_monitor.condition();
   const model::NodeStatus* const theirs = StatusOf(peer);
-  for (model::Finding& finding : status.evidence->findings) {
-    // Release 0.3.0 takes a warning that it does not know for a fault.
-    if (finding.kind == "disk_almost_full" && context_.state().image->cluster_version() < metadata::kGapVersion)
-      finding.kind = "store_placement";
-  }
-  // So does release 0.4.0.
-  if (guard_.RevisionOf(peer) < cluster::kRelayRevision) {
-    std::erase_if(status.evidence->findings, [](const model::Finding& finding) {
-      return finding.kind == "slow_disk" || finding.kind == "clock_skew";
-    });
-  }
-  if (guard_.RevisionOf(peer) < 2) {
-    status.evidence.reset();
-    std::erase_if(status.faults,
-                  [](const auto& fault) { return fault.second == model::ReplicaFault::kUnreadableTier; });
-  } else if (theirs != nullptr && theirs->evidence && theirs->evidence->settings_sum != own_.evidence->settings_sum) {
+  if (theirs != nullptr && theirs->evidence && theirs->evidence->settings_sum != own_.evidence->settings_sum)
     status.evidence->settings = context_.settings.shared_settings;
-  }
   return status;
 }
 
 void StatusExchange::SendTo(NodeId peer) {
-  if (context_.state().connected.contains(peer) && guard_.RevisionOf(peer) > 0)
+  if (context_.state().connected.contains(peer))
     context_.calls.Notify(peer, cluster::Topic::kStatus, cluster::Encode(StatusFor(peer)));
 }
 
@@ -201,13 +182,12 @@ const model::NodeStatus* StatusExchange::StatusOf(NodeId node) const {
 
 bool StatusExchange::IsReady(NodeId node) const {
   const model::NodeStatus* const status = StatusOf(node);
-  return status != nullptr ? status->ready : guard_.RevisionOf(node) == 0;
+  return status != nullptr && status->ready;
 }
 
 bool StatusExchange::IsWorking(NodeId node) const {
-  const model::NodeStatus* const status = StatusOf(node);
   return context_.state().IsAlive(node) && IsReady(node) && !IsSilent(node) && !HasHungDisk(node) &&
-         !HasStaleMetadata(node) && (status == nullptr || !status->shard_stuck);
+         !HasStaleMetadata(node) && !StatusOf(node)->shard_stuck;
 }
 
 bool StatusExchange::AnyDiskIsFull() const {
@@ -231,11 +211,6 @@ std::vector<std::string> StatusExchange::OtherSettingsOf(NodeId node) const {
   for (const auto& [key, digest] : status->evidence->settings) {
     if (own.contains(key) && own.at(key) != digest) keys.push_back(key);
   }
-  // A node of an older release lacks this setting, and so does not enforce the DENYs of groups.
-  const std::string groups_key = "security.oauth.groups_claim";
-  const model::SettingDigests& theirs = status->evidence->settings;
-  if (!context_.settings.groups_claim.empty() && !theirs.empty() && !theirs.contains(groups_key))
-    keys.push_back(groups_key);
   return keys;
 }
 

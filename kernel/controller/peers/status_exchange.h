@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "kernel/base/timer.h"
-#include "kernel/controller/membership/cluster_guard.h"
+#include "kernel/controller/context.h"
 #include "kernel/controller/peers/replica_upkeep.h"
 #include "kernel/controller/peers/store_monitor.h"
 #include "kernel/controller/peers/vitals_exchange.h"
@@ -20,8 +20,8 @@ namespace chronik::controller {
 
 class StatusExchange {
  public:
-  StatusExchange(Context& context, const ClusterGuard& guard, const partition::PartitionManagers& managers,
-                 StoreMonitor& monitor, replica::PeerWindows& windows);
+  StatusExchange(Context& context, const partition::PartitionManagers& managers, StoreMonitor& monitor,
+                 replica::PeerWindows& windows);
 
   // `upkeep` outlives this.
   void Start(ReplicaUpkeep& upkeep);
@@ -32,7 +32,7 @@ class StatusExchange {
   void OnHandOver();
   void OnPeer(NodeId peer, bool up);
 
-  // Null if the node has not sent one since it connected, or is of a release that sends none.
+  // Null if the node has not sent one since it connected.
   const model::NodeStatus* StatusOf(NodeId node) const;
   bool IsReady(NodeId node) const;
   // The node is connected, but its shard 0 has stopped sending.
@@ -68,7 +68,6 @@ class StatusExchange {
   void Broadcast();
 
   Context& context_;
-  const ClusterGuard& guard_;
   const partition::PartitionManagers& managers_;
   StoreMonitor& monitor_;
   ReplicaUpkeep* upkeep_ = nullptr;  // from Start on

@@ -29,8 +29,7 @@ model::ReplicaSizes Largest(std::vector<std::pair<uint64_t, GroupId>> sizes) {
 
 }  // namespace
 
-UsageExchange::UsageExchange(Context& context, const ClusterGuard& guard)
-    : context_(context), guard_(guard), timer_(context.executor) {
+UsageExchange::UsageExchange(Context& context) : context_(context), timer_(context.executor) {
   usages_[context.self()].recovery_bytes_per_second = context.settings.recovery_bytes_per_second;
   cluster::Subscribe<model::NodeUsage>(context.calls, cluster::Topic::kUsage,
                                        [this](NodeId from, model::NodeUsage usage) {
@@ -64,11 +63,10 @@ const model::NodeUsage* UsageExchange::UsageOf(NodeId node) const {
 }
 
 void UsageExchange::Send(NodeId to) {
-  model::NodeUsage usage = usages_[context_.self()];
-  if (guard_.RevisionOf(to) < 2) usage.traffic.reset();
+  const model::NodeUsage& usage = usages_[context_.self()];
   if (usage.storage != model::StorageUsage{})
     context_.calls.Notify(to, cluster::Topic::kStorageUsage, cluster::Encode(usage.storage));
-  if (guard_.RevisionOf(to) > 0) context_.calls.Notify(to, cluster::Topic::kUsage, cluster::Encode(usage));
+  context_.calls.Notify(to, cluster::Topic::kUsage, cluster::Encode(usage));
 }
 
 // The log store is not asked about partitions without records, which keeps many idle ones cheap.

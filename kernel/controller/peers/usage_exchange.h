@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "kernel/base/timer.h"
-#include "kernel/controller/membership/cluster_guard.h"
+#include "kernel/controller/context.h"
 #include "kernel/controller/peers/replica_upkeep.h"
 #include "kernel/model/node_usage.h"
 #include "kernel/planner/traffic_meter.h"
@@ -16,7 +16,7 @@ namespace chronik::controller {
 
 class UsageExchange {
  public:
-  UsageExchange(Context& context, const ClusterGuard& guard);
+  UsageExchange(Context& context);
 
   // The node has begun to serve. `upkeep` outlives this.
   void Start(const ReplicaUpkeep& upkeep);
@@ -40,7 +40,6 @@ class UsageExchange {
   void Send(NodeId to);
 
   Context& context_;
-  const ClusterGuard& guard_;
   const ReplicaUpkeep* upkeep_ = nullptr;            // from Start on
   std::map<NodeId, model::StorageUsage> announced_;  // until the rest of the usage arrives
   std::map<NodeId, model::NodeUsage> usages_;

@@ -18,9 +18,8 @@ std::string InMilliseconds(Duration time) {
 
 }  // namespace
 
-VitalsExchange::VitalsExchange(Context& context, const ClusterGuard& guard, StoreMonitor& monitor,
-                               replica::PeerWindows& windows)
-    : context_(context), guard_(guard), monitor_(monitor), windows_(windows), disks_(context.stores.members().size()) {
+VitalsExchange::VitalsExchange(Context& context, StoreMonitor& monitor, replica::PeerWindows& windows)
+    : context_(context), monitor_(monitor), windows_(windows), disks_(context.stores.members().size()) {
   cluster::Subscribe<model::Vitals>(context.calls, cluster::Topic::kVitals,
                                     [this](NodeId from, model::Vitals vitals) { OnVitals(from, std::move(vitals)); });
 }
@@ -43,8 +42,7 @@ void VitalsExchange::Tick() {
 void VitalsExchange::OnPeer(NodeId peer, bool up) { up ? Send(peer, Own()) : peers_.OnDisconnected(peer); }
 
 void VitalsExchange::Send(NodeId to, const model::Vitals& vitals) {
-  if (guard_.RevisionOf(to) >= cluster::kRelayRevision)
-    context_.calls.Notify(to, cluster::Topic::kVitals, cluster::Encode(vitals));
+  context_.calls.Notify(to, cluster::Topic::kVitals, cluster::Encode(vitals));
 }
 
 void VitalsExchange::OnVitals(NodeId from, model::Vitals vitals) {

@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "kernel/controller/membership/cluster_guard.h"
+#include "kernel/controller/context.h"
 #include "kernel/controller/peers/store_monitor.h"
 #include "kernel/health/disk_watch.h"
 #include "kernel/health/lasting.h"
@@ -19,7 +19,7 @@ namespace chronik::controller {
 
 class VitalsExchange {
  public:
-  VitalsExchange(Context& context, const ClusterGuard& guard, StoreMonitor& monitor, replica::PeerWindows& windows);
+  VitalsExchange(Context& context, StoreMonitor& monitor, replica::PeerWindows& windows);
 
   // Every second.
   void Tick();
@@ -43,7 +43,6 @@ class VitalsExchange {
   void Send(NodeId to, const model::Vitals& vitals);
 
   Context& context_;
-  const ClusterGuard& guard_;
   StoreMonitor& monitor_;
   replica::PeerWindows& windows_;
   health::PeerVitals peers_;

@@ -35,16 +35,6 @@ LeaderTracker::LeaderTracker(Context& context, const ClusterGuard& guard, Cluste
       heartbeat_timer_(context.executor) {
   cluster::Subscribe<cluster::ClaimsNotice>(context.calls, cluster::Topic::kClaims,
                                             std::bind_front(&LeaderTracker::OnClaims, this));
-  cluster::Subscribe<cluster::LeadersNotice>(context.calls, cluster::Topic::kLeaders,
-                                             [this](NodeId from, const cluster::LeadersNotice& notice) {
-                                               if (notice.epochs.empty()) SendAll(from);
-                                               for (const auto& [group, epoch] : notice.epochs)
-                                                 OnLegacyClaim(from, group, epoch, nullptr);
-                                             });
-  cluster::Subscribe<cluster::InSyncNotice>(context.calls, cluster::Topic::kInSync,
-                                            [this](NodeId from, const cluster::InSyncNotice& notice) {
-                                              OnLegacyClaim(from, notice.group, notice.epoch, &notice.nodes);
-                                            });
 }
 
 void LeaderTracker::Start() {
@@ -124,34 +114,16 @@ void LeaderTracker::SendAll(NodeId to) {
 }
 
 void LeaderTracker::Send(NodeId to, Kind kind, const Claims& claims) {
-  if (guard_.RevisionOf(to) > 0) {
-    cluster::ClaimsNotice notice{kind, sequence_, claims};
-    for (auto& [group, claim] : notice.claims) {
-      if (claim && !claim->losses.empty() && !ReadsLosses(to)) claim->losses.clear();
-    }
-    return context_.calls.Notify(to, cluster::Topic::kClaims, cluster::Encode(notice));
+  cluster::ClaimsNotice notice{kind, sequence_, claims};
+  for (auto& [group, claim] : notice.claims) {
+    if (claim && !claim->losses.empty() && !ReadsLosses(to)) claim->losses.clear();
   }
-  if (kind == Kind::kRequest) return context_.calls.Notify(to, cluster::Topic::kLeaders, {});
-  SendLegacy(to, claims);
+  context_.calls.Notify(to, cluster::Topic::kClaims, cluster::Encode(notice));
 }
 
 bool LeaderTracker::ReadsLosses(NodeId peer) const {
   return context_.state().image->cluster_version() >= partition::kLossEntryVersion ||
          guard_.SupportedVersions()[peer] >= partition::kLossEntryVersion;
-}
-
-void LeaderTracker::SendLegacy(NodeId to, const Claims& claims) {
-  cluster::LeadersNotice leaders;
-  for (const auto& [group, claim] : claims) {
-    if (!claim) continue;
-    leaders.epochs[group] = claim->epoch;
-    cluster::InSyncNotice in_sync{group, claim->epoch, {}};
-    for (const ReplicaId member : claim->in_sync) in_sync.nodes.push_back(member.node());
-    std::sort(in_sync.nodes.begin(), in_sync.nodes.end());
-    in_sync.nodes.erase(std::unique(in_sync.nodes.begin(), in_sync.nodes.end()), in_sync.nodes.end());
-    context_.calls.Notify(to, cluster::Topic::kInSync, cluster::Encode(in_sync));
-  }
-  if (!leaders.epochs.empty()) context_.calls.Notify(to, cluster::Topic::kLeaders, cluster::Encode(leaders));
 }
 
 // Claims count only while their sender is connected: nothing else would end them if it died.
@@ -167,20 +139,6 @@ void LeaderTracker::OnClaims(NodeId from, cluster::ClaimsNotice notice) {
     Send(from, Kind::kRequest, {});
   }
   if (!heartbeat) Apply(from, std::move(notice.claims), notice.kind == Kind::kFull);
-}
-
-// Release 0.1.0 sends the leadership and the ISR in separate notices, in either order.
-void LeaderTracker::OnLegacyClaim(NodeId from, GroupId group, int32_t epoch, const std::vector<NodeId>* in_sync) {
-  const model::LeaderClaim* const known = table().ClaimOf(from, group);
-  if (!context_.state().connected.contains(from) || (in_sync == nullptr && known != nullptr && known->epoch == epoch))
-    return;
-  model::LeaderClaim claim;
-  claim.epoch = epoch;
-  claim.legacy = true;
-  if (in_sync != nullptr) {
-    for (const NodeId node : *in_sync) claim.in_sync.emplace_back(node, 0);
-  }
-  Apply(from, {{group, claim}}, false);
 }
 
 // --- the tables

@@ -56,9 +56,7 @@ class LeaderTracker final : public partition::PartitionEvents {
   void SendAll(NodeId to);
   void Send(NodeId to, Kind kind, const Claims& claims);
   bool ReadsLosses(NodeId peer) const;
-  void SendLegacy(NodeId to, const Claims& claims);
   void OnClaims(NodeId from, cluster::ClaimsNotice notice);
-  void OnLegacyClaim(NodeId from, GroupId group, int32_t epoch, const std::vector<NodeId>* in_sync);
   void Apply(NodeId from, Claims claims, bool replace);
   const membership::LeaderTable& table() const { return context_.state().leaders; }
 
