@@ -57,7 +57,7 @@ bool NamesHost(X509* certificate, const std::string& host) {
 void CredentialFiles::CheckSecret(const std::string& owner, const std::string& key, const std::string& path) {
   constexpr size_t kFileBytesMax = 64 << 20;
   if (owner == kTransportSection && key == "secret_file") {
-    secret_has_comment_ = !sdk::ClusterSecretFile::Read(path).leading_comment.empty();
+    (void)sdk::ClusterSecretFile::Read(path);
   } else if (owner == "plugins.metrics_exporter" || owner == "security.oauth") {
     (void)sdk::ReadSecret(key, path);
   } else if (sdk::ReadCredentialFile(key, path, kFileBytesMax).empty()) {

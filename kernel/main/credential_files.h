@@ -23,8 +23,6 @@ class CredentialFiles {
 
   // May block; one call at a time. `now` is in seconds since 1970.
   void Check(int64_t now, std::vector<model::Finding>& out);
-  // Whether the transport's secret file had, at the last Check, a comment that release 0.2 takes for the key.
-  bool secret_has_comment() const { return secret_has_comment_; }
 
  private:
   // The files of one listener or plugin.
@@ -38,13 +36,12 @@ class CredentialFiles {
   };
 
   void Add(const std::string& owner, const std::string& key, const std::string& path);
-  void CheckSecret(const std::string& owner, const std::string& key, const std::string& path);
+  static void CheckSecret(const std::string& owner, const std::string& key, const std::string& path);
   void Refresh(const std::string& name, Owner& owner);
   static void ReadCertificates(Owner& owner);
 
   host::MetricsRegistry& metrics_;
   std::map<std::string, Owner> owners_;
-  bool secret_has_comment_ = false;
 };
 
 }  // namespace chronik::main

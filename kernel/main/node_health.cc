@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks what the process depends on besides its log store, its peers and its sink, which the broker watches itself.
 
-#include <chronik/sdk/cluster_secret_file.h>
-
 #include <chrono>
 #include <memory>
 #include <string>
@@ -16,7 +14,6 @@ namespace {
 
 constexpr std::chrono::seconds kDependencyCheckInterval{1};
 constexpr std::chrono::seconds kDependencyCheckAgeMax{30};
-constexpr metadata::ClusterVersion kCertificateMismatchVersion = 5;
 
 }  // namespace
 
@@ -47,11 +44,6 @@ void Node::Impl::CheckDependencies(CredentialFiles& files) {
     if (!failure.empty()) found.push_back(health::Found(kind, subject + failure));
   };
   files.Check(std::chrono::floor<std::chrono::seconds>(control->WallNow()).time_since_epoch().count(), found);
-  // A node of an earlier release would report this warning as a fault, which halts a rolling upgrade.
-  if (setup.config.Get<bool>("cluster.enabled") && stored_version < kCertificateMismatchVersion)
-    std::erase_if(found, [](const model::Finding& finding) { return finding.kind == "certificate_mismatch"; });
-  if (files.secret_has_comment() && sdk::ClusterSecretFile::CommentIsKeyAt(stored_version))
-    add("comment_as_secret", "plugins.transport.secret_file ", "begins with a comment, which is accepted as the key");
   add("listener_failing", "", server->WhyNotAccepting());
   if (security->keys() != nullptr) add("token_keys_failing", "security.oauth.jwks_url: ", security->keys()->failure());
   if (auto& plugin = security->plugins().authenticator)

@@ -133,9 +133,12 @@ void Acceptor::Refuse(Connection& connection, const std::string& why) {
 
 void Acceptor::OnHello(Connection& connection, const Hello& hello) {
   if (hello.version_min > kProtocolVersionMax || hello.version_max < kProtocolVersionMin) {
-    return Refuse(connection, "it speaks versions " + std::to_string(hello.version_min) + " to " +
-                                  std::to_string(hello.version_max) + " of the protocol, we speak " +
-                                  std::to_string(kProtocolVersionMin) + " to " + std::to_string(kProtocolVersionMax));
+    const std::string why = "it speaks versions " + std::to_string(hello.version_min) + " to " +
+                            std::to_string(hello.version_max) + " of the protocol, we speak " +
+                            std::to_string(kProtocolVersionMin) + " to " + std::to_string(kProtocolVersionMax) +
+                            "; all nodes must run release 0.5.0 or later";
+    env_.log.Warn("node " + std::to_string(hello.node_id) + " is refused: " + why);
+    return Refuse(connection, why);
   }
   const uint64_t me = env_.sink.node_id();
   if (hello.wanted_id != me) {

@@ -268,10 +268,10 @@ bool Connection::ParseOne() {
 // The inlet is asked before the body takes memory.
 bool Connection::Admit(const Header& header) {
   if (inlet_ == nullptr || header.kind != Kind::kFrame || admitted_) return true;
-  const auto [admission, number] = inlet_->Admit(header, resume_);
-  if (admission == Admission::kAdmitted) admitted_ = number;
+  const Admission admission = inlet_->Admit(header, resume_);
+  if (admission == Admission::kAdmitted) admitted_ = header.id;
   if (admission == Admission::kWait) paused_ = true;
-  if (admission == Admission::kRepeated) Breach("frame " + std::to_string(number) + " came twice");
+  if (admission == Admission::kRepeated) Breach("frame " + std::to_string(header.id) + " came twice");
   return admitted_.has_value();
 }
 

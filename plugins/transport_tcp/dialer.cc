@@ -88,8 +88,7 @@ void Dialer::OnConnected(size_t lane, error_code ec, tcp::socket socket) {
   if (!ec && lane == CHR_LANE_CONTROL) found_ = {socket.remote_endpoint(ec_remote)};
   if (!ec) ec = ec_remote;
   if (ec) return Fail({CHR_E_IO, Named(ec.message())});
-  lanes_[lane] =
-      Connection::Make(env_, MakeDialledSocket(std::move(socket), env_.DiallingTls(), failed_attempts_), *this);
+  lanes_[lane] = Connection::Make(env_, MakeDialledSocket(std::move(socket), env_.DiallingTls()), *this);
   lanes_[lane]->socket().Handshake(
       true, [self = shared_from_this(), attempt = attempt_, lane, kept = lanes_[lane]](error_code failed, size_t) {
         if (self->attempt_ != attempt) return;
@@ -173,8 +172,7 @@ void Dialer::OnAttached(size_t lane) {
   up_since_ns_ = env_.host.MonoNs();
   frame_lanes_ =
       std::make_shared<OutboundLanes>(env_, static_cast<Connection::Owner&>(*this),
-                                      OutboundLanes::Listener{peer_.id(), found_.front(), identity_, welcome_.token,
-                                                              welcome_.version, failed_attempts_});
+                                      OutboundLanes::Listener{peer_.id(), found_.front(), identity_, welcome_.token});
   Session session;
   for (uint32_t i = 0; i < CHR_LANE_COUNT; ++i) session.lanes[i] = frame_lanes_->Open(lanes_[i]);
   lanes_[kStreamLane]->Establish(*this, kStreamBodyBytesMax);
@@ -198,7 +196,6 @@ void Dialer::Fail(const Loss& loss) {
   CloseAll();
   leaving_ = leaving;
   ++attempt_;
-  if (!was_up) ++failed_attempts_;
   const Settings& settings = env_.settings;
   const uint64_t now_ns = env_.host.MonoNs();
   // A session that lasted has made good for what failed before it.

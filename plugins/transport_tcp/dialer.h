@@ -51,8 +51,7 @@ class Dialer final : private Connection::Owner, public std::enable_shared_from_t
   Peer& peer_;
   const sdk::Address address_;
   State state_ = State::kStopped;
-  uint64_t attempt_ = 0;  // what belongs to an earlier one is ignored
-  uint64_t failed_attempts_ = 0;
+  uint64_t attempt_ = 0;      // what belongs to an earlier one is ignored
   uint64_t deadline_ns_ = 0;  // of the attempt, or of the pause
   uint64_t backoff_ns_;
   boost::asio::steady_timer pause_{env_.loop};  // a pause may be shorter than a tick

@@ -7,13 +7,12 @@
 
 namespace chronik_transport_tcp {
 
-Inlet::Ticket Inlet::Admit(const Header& header, const Wake& wake) {
+Admission Inlet::Admit(const Header& header, const Wake& wake) {
   const std::scoped_lock lock(mutex_);
-  if (closed_) return {Admission::kWait, 0};
-  const uint64_t number = window_.NumberOf(header.id);
-  const Admission admission = host_busy_ ? Admission::kWait : window_.Admit(number, header.body_bytes);
+  if (closed_) return Admission::kWait;
+  const Admission admission = host_busy_ ? Admission::kWait : window_.Admit(header.id, header.body_bytes);
   if (admission == Admission::kWait) waiting_.push_back(wake);
-  return {admission, number};
+  return admission;
 }
 
 void Inlet::Put(uint64_t number, chronik::sdk::Buffer body, const Wake& wake) {

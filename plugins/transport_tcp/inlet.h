@@ -21,16 +21,12 @@ class Inlet {
  public:
   // Makes a connection call Deliver and go on reading, later and on its own thread.
   using Wake = std::function<void()>;
-  struct Ticket {
-    Admission admission;
-    uint64_t number;
-  };
 
   Inlet(const chronik::sdk::TransportSink& sink, uint64_t peer, uint32_t lane, uint64_t window_bytes)
       : sink_(sink), peer_(peer), lane_(lane), window_(window_bytes) {}
 
   // Asks whether the body behind this header may be read. After kWait, `wake` says when to ask again.
-  Ticket Admit(const Header& header, const Wake& wake);
+  Admission Admit(const Header& header, const Wake& wake);
   // Takes the body of an admitted frame, and delivers.
   void Put(uint64_t number, chronik::sdk::Buffer body, const Wake& wake);
   // Delivers the frames that are due. If the host is busy, `wake` follows its Resume.

@@ -90,8 +90,8 @@ struct InletTest : testing::Test {
   }
   Admission Arrive(uint64_t id, std::string_view text) {
     const OutFrame frame = MakeFrame(Kind::kFrame, id, text);
-    const auto [admission, number] = inlet.Admit(frame.header, wake);
-    if (admission == Admission::kAdmitted) inlet.Put(number, frame.body.front(), wake);
+    const Admission admission = inlet.Admit(frame.header, wake);
+    if (admission == Admission::kAdmitted) inlet.Put(id, frame.body.front(), wake);
     return admission;
   }
 
@@ -150,7 +150,7 @@ TEST_F(InletTest, LeavesAFrameToTheDeliveryInProgress) {
 
 TEST_F(InletTest, DeliversNothingAfterClose) {
   const OutFrame frame = MakeFrame(Kind::kFrame, 1, "a");
-  ASSERT_EQ(inlet.Admit(frame.header, wake).admission, Admission::kAdmitted);
+  ASSERT_EQ(inlet.Admit(frame.header, wake), Admission::kAdmitted);
   inlet.Close();
   inlet.Put(1, frame.body.front(), wake);
   EXPECT_THAT(offered, IsEmpty());

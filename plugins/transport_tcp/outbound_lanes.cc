@@ -39,13 +39,13 @@ void OutboundLanes::Tick(uint64_t now_ns) {
 }
 
 void OutboundLanes::DialIfTooFew() {
-  if (closed_ || dialer_ != nullptr || listener_.version < kStripesVersion) return;
+  if (closed_ || dialer_ != nullptr) return;
   for (uint32_t lane = 0; lane < lanes_.size(); ++lane) {
     if (!lanes_[lane].stripes.too_few() || env_.host.MonoNs() < next_dial_ns_) continue;
     dialer_ = std::make_shared<StripeDialer>(
         env_, Attach{static_cast<uint8_t>(lane), listener_.token}, listener_.identity,
         [this, lane](auto connection, const std::string& failure) { OnDialled(lane, std::move(connection), failure); });
-    return dialer_->Start(listener_.endpoint, listener_.attempt);
+    return dialer_->Start(listener_.endpoint);
   }
 }
 

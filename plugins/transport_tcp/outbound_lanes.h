@@ -19,8 +19,6 @@ class OutboundLanes {
     tcp::endpoint endpoint;
     std::string identity;
     Token token;
-    uint16_t version;
-    uint64_t attempt;  // that reached it
   };
 
   // `owner` becomes that of all stripes.

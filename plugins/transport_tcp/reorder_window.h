@@ -2,7 +2,6 @@
 // Puts the frames that come on the stripes of a lane back into the order of their numbers, in bounded memory. No I/O.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -20,9 +19,6 @@ class ReorderWindow {
  public:
   explicit ReorderWindow(uint64_t bytes_max) : bytes_max_(bytes_max) {}
 
-  // An older release has one connection for a lane, and leaves the id at 0.
-  uint64_t NumberOf(uint64_t id) const { return id != 0 ? id : highest_ + 1; }
-
   // Reserves memory for a frame whose header has come. The next frame in order is always admitted. Numbers grow on
   // each stripe, so that frame is behind no other, and a full window cannot block the lane.
   Admission Admit(uint64_t number, size_t body_bytes) {
@@ -31,7 +27,6 @@ class ReorderWindow {
     if (number != next_ && bytes_ + cost > bytes_max_) return Admission::kWait;
     slots_.emplace(number, Slot{cost, std::nullopt});
     bytes_ += cost;
-    highest_ = std::max(highest_, number);
     return Admission::kAdmitted;
   }
   // The frame must have been admitted.
@@ -61,7 +56,6 @@ class ReorderWindow {
   std::map<uint64_t, Slot> slots_;
   uint64_t bytes_ = 0;
   uint64_t next_ = 1;
-  uint64_t highest_ = 0;
 };
 
 }  // namespace chronik_transport_tcp

@@ -118,12 +118,10 @@ bool Socket::MoveTo(asio::io_context& loop) {
   return true;
 }
 
-std::unique_ptr<Socket> MakeDialledSocket(tcp::socket socket, std::shared_ptr<Tls> tls, uint64_t attempt) {
+std::unique_ptr<Socket> MakeDialledSocket(tcp::socket socket, std::shared_ptr<Tls> tls) {
   std::string remote = Prepare(socket);
   if (tls == nullptr) return std::make_unique<PlainSocket>(std::move(socket), std::move(remote));
-  auto encrypted = std::make_unique<TlsSocket>(std::move(socket), std::move(tls), std::move(remote));
-  encrypted->SetAttempt(attempt);
-  return encrypted;
+  return std::make_unique<TlsSocket>(std::move(socket), std::move(tls), std::move(remote));
 }
 
 std::unique_ptr<Socket> MakeAcceptedSocket(tcp::socket socket, const chronik::sdk::NodeTlsSettings& settings,

@@ -47,8 +47,8 @@ class Socket {
   std::string remote_;
 };
 
-// Both set TCP_NODELAY and keepalive. A dialled socket is plain if `tls` is NULL. `attempt` is for NodeTls::SetAttempt.
-std::unique_ptr<Socket> MakeDialledSocket(tcp::socket socket, std::shared_ptr<Tls> tls, uint64_t attempt);
+// Both set TCP_NODELAY and keepalive. A dialled socket is plain if `tls` is NULL.
+std::unique_ptr<Socket> MakeDialledSocket(tcp::socket socket, std::shared_ptr<Tls> tls);
 // Plain or TLS, as the peer's first byte says and `settings` allow. `settings` must outlive the socket.
 std::unique_ptr<Socket> MakeAcceptedSocket(tcp::socket socket, const chronik::sdk::NodeTlsSettings& settings,
                                            std::shared_ptr<Tls> tls);

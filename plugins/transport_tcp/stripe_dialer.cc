@@ -13,14 +13,14 @@ StripeDialer::StripeDialer(Env& env, Attach attach, std::string identity, Done d
       done_(std::move(done)),
       connecting_(env.loop) {}
 
-void StripeDialer::Start(const tcp::endpoint& endpoint, uint64_t attempt) {
-  connecting_.async_connect(endpoint, [self = shared_from_this(), attempt](error_code ec) {
-    if (self->done_) ec ? self->Finish(nullptr, ec.message()) : self->OnConnected(attempt);
+void StripeDialer::Start(const tcp::endpoint& endpoint) {
+  connecting_.async_connect(endpoint, [self = shared_from_this()](error_code ec) {
+    if (self->done_) ec ? self->Finish(nullptr, ec.message()) : self->OnConnected();
   });
 }
 
-void StripeDialer::OnConnected(uint64_t attempt) {
-  connection_ = Connection::Make(env_, MakeDialledSocket(std::move(connecting_), env_.DiallingTls(), attempt), *this);
+void StripeDialer::OnConnected() {
+  connection_ = Connection::Make(env_, MakeDialledSocket(std::move(connecting_), env_.DiallingTls()), *this);
   connection_->socket().Handshake(true, [self = shared_from_this(), kept = connection_](error_code ec, size_t) {
     if (self->done_) self->OnHandshake(ec);
   });

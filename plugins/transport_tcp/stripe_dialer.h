@@ -21,7 +21,7 @@ class StripeDialer final : private Connection::Owner, public std::enable_shared_
   StripeDialer(const StripeDialer&) = delete;
   StripeDialer& operator=(const StripeDialer&) = delete;
 
-  void Start(const tcp::endpoint& endpoint, uint64_t attempt);  // those of the session
+  void Start(const tcp::endpoint& endpoint);  // that of the session
   void Tick(uint64_t now_ns);
   void Stop();
 
@@ -30,7 +30,7 @@ class StripeDialer final : private Connection::Owner, public std::enable_shared_
   void OnLost(Connection& /*connection*/, const Loss& loss) override { Finish(nullptr, loss.why); }
   void OnRoom(uint32_t /*lane*/) override {}
 
-  void OnConnected(uint64_t attempt);
+  void OnConnected();
   void OnHandshake(error_code ec);
   void Finish(std::shared_ptr<Connection> connection, const std::string& failure);
 

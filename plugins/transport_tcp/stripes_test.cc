@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Goal: threads and connections come with the load and keep the order, and a listener serves both protocol versions.
+// Goal: threads and connections come with the load and keep the order.
 // Method: real instances on loopback under a simulated clock; the test itself dials where single frames matter.
 #include <chronik/sdk/testing/fake_host.h>
 #include <gtest/gtest.h>
@@ -168,13 +168,11 @@ class RawConnection {
 
 class ListenerTest : public testing::Test {
  protected:
-  // Returns the version of the session.
-  uint16_t Greet(uint16_t version_max) {
+  void Greet() {
     RawConnection& control = Connect();
-    control.Send(Kind::kHello, 0, Encode(Hello{.version_max = version_max, .node_id = 1, .wanted_id = 2, .hello = {}}));
+    control.Send(Kind::kHello, 0, Encode(Hello{.node_id = 1, .wanted_id = 2, .hello = {}}));
     welcome_ = DecodeWelcome(control.Receive().value()).value();
     for (uint8_t lane = 1; lane <= CHR_LANE_COUNT; ++lane) EXPECT_TRUE(AttachTo(lane));
-    return welcome_.version;
   }
   bool AttachTo(uint8_t lane) {
     RawConnection& connection = Connect();
@@ -189,14 +187,15 @@ class ListenerTest : public testing::Test {
   Welcome welcome_;
 };
 
-TEST_F(ListenerTest, DeliversTheUnnumberedFramesOfVersionOne) {
-  ASSERT_EQ(Greet(1), 1);
-  for (const char* frame : {"0", "1", "2"}) connections_[CHR_LANE_REPLICATION].Send(Kind::kFrame, 0, frame);
-  node_.AwaitFrames(3);
+TEST_F(ListenerTest, RefusesADiallerOfVersionOne) {
+  RawConnection& control = Connect();
+  control.Send(Kind::kHello, 0,
+               Encode(Hello{.version_min = 1, .version_max = 1, .node_id = 1, .wanted_id = 2, .hello = {}}));
+  EXPECT_TRUE(DecodeEnding(control.Receive().value()).value().text.ends_with("release 0.5.0 or later"));
 }
 
 TEST_F(ListenerTest, OrdersTheFramesOfTwoStripesAndEndsTheSessionAtARepeatedOne) {
-  ASSERT_EQ(Greet(kProtocolVersionMax), kStripesVersion);
+  Greet();
   ASSERT_TRUE(AttachTo(CHR_LANE_REPLICATION));
   RawConnection& stripe = connections_.back();
   stripe.Send(Kind::kFrame, 2, "1");
@@ -209,7 +208,7 @@ TEST_F(ListenerTest, OrdersTheFramesOfTwoStripesAndEndsTheSessionAtARepeatedOne)
 }
 
 TEST_F(ListenerTest, RejectsAStripeThatItCannotUseAndKeepsTheSession) {
-  Greet(kProtocolVersionMax);
+  Greet();
   for (size_t stripes = 1; stripes < kStripesMax; ++stripes) ASSERT_TRUE(AttachTo(CHR_LANE_FORWARD));
   EXPECT_FALSE(AttachTo(CHR_LANE_FORWARD));
   EXPECT_FALSE(AttachTo(CHR_LANE_COUNT));

@@ -114,8 +114,6 @@ void TlsSocket::NoteResult(int result) {
   }
 }
 
-void TlsSocket::SetAttempt(uint64_t attempt) { tls_->node.SetAttempt(ssl_.get(), attempt); }
-
 void TlsSocket::Handshake(bool dialled, IoDone done) {
   dialled ? SSL_set_connect_state(ssl_.get()) : SSL_set_accept_state(ssl_.get());
   ContinueHandshake(std::move(done));

@@ -16,7 +16,6 @@ class TlsSocket final : public Socket {
  public:
   TlsSocket(tcp::socket socket, std::shared_ptr<Tls> tls, std::string remote);
 
-  void SetAttempt(uint64_t attempt);  // see NodeTls
   void Handshake(bool dialled, IoDone done) override;
   void ReadSome(std::array<boost::asio::mutable_buffer, 2> into, IoDone done) override;
   void WriteSome(std::span<const boost::asio::const_buffer> from, IoDone done) override;

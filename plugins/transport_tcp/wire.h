@@ -12,10 +12,9 @@
 
 namespace chronik_transport_tcp {
 
-inline constexpr uint16_t kProtocolVersionMin = 1;
+inline constexpr uint16_t kProtocolVersionMin = 2;
 inline constexpr uint16_t kProtocolVersionMax = 2;
-inline constexpr uint16_t kStripesVersion = 2;  // from here on a lane may have several connections
-inline constexpr size_t kStripesMax = 16;       // connections of one lane
+inline constexpr size_t kStripesMax = 16;  // connections of one lane
 // Added to the bytes of a frame that is held: tiny frames take more memory than their bytes.
 inline constexpr size_t kFrameCostBytes = 128;
 inline constexpr size_t kHeaderBytes = 24;

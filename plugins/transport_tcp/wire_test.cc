@@ -60,7 +60,7 @@ TEST(Wire, GreetingsReadAsTheyWereWritten) {
   EXPECT_EQ(DecodeHello(Bytes(Encode(hello))), hello);
   EXPECT_EQ(Hex(Bytes(Encode(hello))),
             "4348524e4b544350"
-            "0100"
+            "0200"
             "0200"
             "0100000000000000"
             "0200000000000000"

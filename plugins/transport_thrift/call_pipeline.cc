@@ -13,7 +13,6 @@ void CallPipeline::Call(const std::vector<std::string>& frames) {
   env_.counters.sent_bytes.Add(static_cast<double>(bytes));
   if (unanswered_.empty()) waiting_since_ = Clock::now();
   unanswered_bytes_ += unanswered_.emplace_back(bytes + (frames.size() * kFrameCostBytes));
-  if (!link_.pipelines()) return Drain();
   const size_t window = std::min<size_t>(kUnansweredBytesMax, env_.settings.max_queued_bytes);
   while (unanswered_bytes_ >= window || unanswered_.size() >= kCallsMax) {
     if (TakeAnswer() > 0) Drain();

@@ -22,7 +22,7 @@ struct Welcome {
   4: i64 max_frame_bytes
   5: binary hello
   6: i64 checksum
-  7: bool pipelines // calls need not wait for earlier answers; not in the checksum, which older releases compute too
+  7: bool pipelines // always true, or release 0.5.0 awaits each answer before its next call; not in the checksum
 }
 
 enum StreamEventKind {

@@ -86,7 +86,7 @@ std::shared_ptr<Link> Attempt::Dial(const std::vector<Endpoint>& endpoints) {
   std::string why;
   for (const Endpoint& endpoint : endpoints) {
     const int fd = Connect(endpoint, why);
-    if (fd >= 0) return std::make_shared<Link>(env_, MakeDialledSocket(env_, fd, number_));
+    if (fd >= 0) return std::make_shared<Link>(env_, MakeDialledSocket(env_, fd));
   }
   throw sdk::Error(CHR_E_IO, why);
 }
@@ -146,7 +146,6 @@ uint64_t Attempt::Greet(Link& link, size_t lane, int64_t session) {
     throw sdk::Error(CHR_E_DENIED, "refused by us: " + refusal);
   }
   link.Establish();
-  link.SetPipelines(welcome.pipelines);
   return static_cast<uint64_t>(std::max<int64_t>(welcome.max_frame_bytes, 1));
 }
 
@@ -187,7 +186,7 @@ void Dialer::Probe() {
 void Dialer::Dial() {
   state_ = State::kConnecting;
   deadline_ns_ = env_.host.MonoNs() + env_.settings.connect_timeout_ns;
-  attempt_ = std::make_shared<Attempt>(env_, peer_.id(), address_, failed_attempts_);
+  attempt_ = std::make_shared<Attempt>(env_, peer_.id(), address_);
   attempt_->Start([self = shared_from_this()](const Attempt& attempt, const Attempt::Result& result) {
     self->OnDialled(attempt, result);
   });
@@ -215,7 +214,6 @@ void Dialer::OnDialled(const Attempt& attempt, const Attempt::Result& result) {
 
 void Dialer::Fail(const Loss& loss) {
   const bool was_up = state_ == State::kUp;
-  if (!was_up) ++failed_attempts_;
   attempt_.reset();
   const auto session = std::exchange(session_, nullptr);
   const Settings& settings = env_.settings;

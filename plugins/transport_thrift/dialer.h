@@ -22,8 +22,7 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
     std::shared_ptr<OutboundSession> session;  // NULL: why
     Loss loss;
   };
-  Attempt(Env& env, uint64_t peer, sdk::Address address, uint64_t number)
-      : env_(env), peer_(peer), address_(std::move(address)), number_(number) {}
+  Attempt(Env& env, uint64_t peer, sdk::Address address) : env_(env), peer_(peer), address_(std::move(address)) {}
   // `done` runs on the loop.
   void Start(std::function<void(Attempt&, Result)> done);
   void Cancel();                                   // [any]
@@ -40,7 +39,6 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
   Env& env_;
   const uint64_t peer_;
   const sdk::Address address_;
-  const uint64_t number_;                                                      // see NodeTls::SetAttempt
   const std::shared_ptr<Lookup> lookup_ = std::make_shared<Lookup>(address_);  // its wake also tells of a cancellation
   std::atomic<uint64_t> found_ns_{0};
 
@@ -73,7 +71,6 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
   State state_ = State::kStopped;
   std::shared_ptr<Attempt> attempt_;
   std::shared_ptr<OutboundSession> session_;
-  uint64_t failed_attempts_ = 0;
   uint64_t deadline_ns_ = 0;  // of the attempt, or of the pause
   uint64_t backoff_ns_;
   uint64_t up_since_ns_ = 0;

@@ -131,11 +131,9 @@ Loss Link::LossOf(const std::exception& e) const {
   return {CHR_E_IO, e.what()};
 }
 
-std::shared_ptr<TSocket> MakeDialledSocket(Env& env, int fd, uint64_t attempt) {
+std::shared_ptr<TSocket> MakeDialledSocket(Env& env, int fd) {
   if (!env.settings.tls.dials_tls()) return std::make_shared<TSocket>(fd);
-  const auto socket = env.tls->Get()->Make(fd, false);
-  socket->SetAttempt(attempt);
-  return socket;
+  return env.tls->Get()->Make(fd, false);
 }
 
 }  // namespace chronik_transport_thrift

@@ -46,9 +46,6 @@ class Link {
   const std::shared_ptr<apache::thrift::protocol::TProtocol>& protocol() const { return protocol_; }
   // Greeted: longer messages, and the idle timeout for every read and write.
   void Establish();
-  // Whether the listener takes calls before it has answered earlier ones.
-  bool pipelines() const { return pipelines_; }
-  void SetPipelines(bool pipelines) { pipelines_ = pipelines; }
   // The identity that the other end proved; empty without TLS. After the first message was read.
   std::string Identity() const;
   const std::string& remote() const { return remote_; }
@@ -72,12 +69,11 @@ class Link {
   std::shared_ptr<apache::thrift::transport::TFramedTransport> framed_;
   std::shared_ptr<apache::thrift::protocol::TProtocol> protocol_;
   bool established_ = false;
-  bool pipelines_ = false;
   int fd_ = -1;  // our own duplicate, which nobody closes under us
   std::string remote_;
 };
 
 // A connected socket, as the settings want it: plain or TLS. Takes the descriptor over.
-std::shared_ptr<apache::thrift::transport::TSocket> MakeDialledSocket(Env& env, int fd, uint64_t attempt);
+std::shared_ptr<apache::thrift::transport::TSocket> MakeDialledSocket(Env& env, int fd);
 
 }  // namespace chronik_transport_thrift

@@ -7,12 +7,6 @@ namespace chronik_transport_thrift {
 
 using apache::thrift::transport::TSSLException;
 
-// Thrift would create the SSL object only at the first read or write.
-void TlsSocket::SetAttempt(uint64_t attempt) {
-  initializeHandshakeParams();
-  if (ssl_ != nullptr) node_->SetAttempt(ssl_, attempt);
-}
-
 void TlsSocket::authorize() {
   if (!node_->Authenticated(ssl_)) throw TSSLException("the peer has not authenticated");
   identity_ = node_->Identity(ssl_);

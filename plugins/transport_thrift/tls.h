@@ -16,7 +16,6 @@ class TlsSocket final : public apache::thrift::transport::TSSLSocket {
   TlsSocket(std::shared_ptr<apache::thrift::transport::SSLContext> context,
             std::shared_ptr<const chronik::sdk::NodeTls> node, int fd)
       : TSSLSocket(std::move(context), fd), node_(std::move(node)) {}
-  void SetAttempt(uint64_t attempt);                         // see NodeTls
   const std::string& identity() const { return identity_; }  // after the first read or write
   // Why `e` came before the greeting was over, if TLS is why; empty otherwise.
   std::string Failure(const std::exception& e) const;

@@ -105,22 +105,16 @@ TEST_F(Secret, IsRotatedWithoutARestart) {
   rotated.Await("the listener logs the cause", [&] { return HasLogged(rotated, "the same secret"); }, NoticeDeadline());
 }
 
-// The connections of one attempt offer the same key, so no attempt fails after its first greeting.
-TEST_F(Secret, BelowACommentReachesAPeerThatSharesOnlyOneOfThem) {
-  const auto greetings_until_up = [this](const std::string& of_dialler, const std::string& of_listener) {
-    Node dialler(WriteSecrets(1, of_dialler));
-    Node listener(WriteSecrets(2, of_listener));
-    for (Node* node : {&dialler, &listener}) node->host().SetClusterVersion(1);
-    dialler.SetPeer(listener.id(), listener.address());
-    dialler.AwaitUp(listener.id());
-    const auto guard = listener.lock();
-    return listener.hellos.size();
-  };
+TEST_F(Secret, ACommentAboveItIsNoKey) {
   const std::string comment = "# managed by a tool\n";
-  const std::string secret = "the shared secret\n";
-  const size_t of_one_attempt = greetings_until_up(secret, secret);
-  EXPECT_EQ(greetings_until_up(comment + secret, comment + "another secret..\n"), of_one_attempt);
-  EXPECT_EQ(greetings_until_up(comment + secret, secret), of_one_attempt);
+  Node listener(WriteSecrets(1, comment + "the shared secret\n"));
+  Node member(WriteSecrets(2, "the shared secret\n"));
+  ExpectFramesFlow(listener, member);
+  Node stranger(WriteSecrets(3, comment + "another secret..\n"));
+  stranger.SetPeer(1, listener.address());
+  stranger.AwaitDown(1, 0, "TR-15: on_peer: a refused connection is reported");
+  listener.Await(
+      "the listener logs the cause", [&] { return HasLogged(listener, "the same secret"); }, NoticeDeadline());
 }
 
 TEST_F(Secret, ThatCannotBeUsedFailsTheStart) {

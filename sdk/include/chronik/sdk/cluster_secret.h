@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdint>
 #include <memory>
 #include <span>
 #include <string>
@@ -27,8 +26,10 @@ class ClusterSecret {
 
   // Reads one or two secrets and sets `context` up to offer the first and to accept both. This object must outlive the
   // context's handshakes. Throws Error(CHR_E_CONFIG).
-  ClusterSecret(SSL_CTX* context, const std::string& path, const Host* host = nullptr) : host_(host) {
-    ReadKeys(path);
+  ClusterSecret(SSL_CTX* context, const std::string& path, const Host* host = nullptr) {
+    const ClusterSecretFile file = ClusterSecretFile::Read(path);
+    for (const std::string& secret : file.secrets) keys_.push_back(KeyOf(secret));
+    if (host != nullptr && !file.warning.empty()) host->Warn(file.warning);
     // One cipher suite, because a PSK is bound to the hash of a suite.
     if (SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION) != 1 ||
         SSL_CTX_set_ciphersuites(context, "TLS_AES_128_GCM_SHA256") != 1 ||
@@ -48,13 +49,6 @@ class ClusterSecret {
   // has no other sessions to resume.
   static bool WasUsed(const SSL* ssl) { return SSL_session_reused(ssl) == 1; }
 
-  // While a comment is a key too, a peer may share only the comment, or refuse it by now, so a dialler's attempts offer
-  // the two in turn. Call this before the handshake of each connection, with the same number for all connections of an
-  // attempt. A connection without this call draws its key.
-  void SetAttempt(SSL* ssl, uint64_t attempt) const {
-    SSL_set_ex_data(ssl, OfferSlot(), const_cast<Key*>(&KeyFor(attempt)));
-  }
-
  private:
   using Digest = std::array<unsigned char, 32>;
   struct Key {
@@ -67,30 +61,6 @@ class ClusterSecret {
 
   static Key KeyOf(const std::string& secret) {
     return {Derive(secret, "chronik cluster secret 1 identity"), Derive(secret, "chronik cluster secret 1 key")};
-  }
-
-  void ReadKeys(const std::string& path) {
-    const ClusterSecretFile file = ClusterSecretFile::Read(path);
-    for (const std::string& secret : file.secrets) keys_.push_back(KeyOf(secret));
-    has_comment_ = !file.leading_comment.empty();
-    if (has_comment_) keys_.push_back(KeyOf(file.leading_comment));
-    if (host_ == nullptr) return;
-    if (!file.warning.empty()) host_->Warn(file.warning);
-    if (CommentIsKey()) {
-      host_->Warn(
-          "secret_file = \"" + path +
-          "\" begins with a comment, which release 0.2 uses as the key, so anybody who knows the comment can pose as a "
-          "node. Make sure that all nodes have the same secret below it; then remove the comment on all of them, or "
-          "finalize the upgrade");
-    }
-  }
-
-  bool CommentIsKey() const {
-    return has_comment_ && host_ != nullptr && ClusterSecretFile::CommentIsKeyAt(host_->ClusterVersion());
-  }
-
-  const Key& KeyFor(uint64_t attempt) const {
-    return CommentIsKey() && attempt % 2 == 1 ? keys_.back() : keys_.front();
   }
 
   static Digest Derive(const std::string& secret, std::string_view label) {
@@ -106,12 +76,6 @@ class ClusterSecret {
   // Where a context keeps its ClusterSecret. Asio occupies the slot for application data.
   static int Slot() {
     static const int kSlot = SSL_CTX_get_ex_new_index(0, nullptr, nullptr, nullptr, nullptr);
-    return kSlot;
-  }
-
-  // Where a connection keeps the key that it offers.
-  static int OfferSlot() {
-    static const int kSlot = SSL_get_ex_new_index(0, nullptr, nullptr, nullptr, nullptr);
     return kSlot;
   }
 
@@ -133,10 +97,7 @@ class ClusterSecret {
   }
 
   static int Offer(SSL* ssl, const EVP_MD*, const unsigned char** identity, size_t* size, SSL_SESSION** session) {
-    const auto* chosen = static_cast<const Key*>(SSL_get_ex_data(ssl, OfferSlot()));
-    unsigned char draw = 0;
-    SSL_get_client_random(ssl, &draw, 1);
-    const Key& key = chosen != nullptr ? *chosen : Of(ssl).KeyFor(draw);
+    const Key& key = Of(ssl).keys_.front();
     *identity = key.identity.data();
     *size = key.identity.size();
     *session = NewSession(ssl, key);
@@ -146,9 +107,7 @@ class ClusterSecret {
   // With an unknown identity the handshake goes on without a key, and fails because the listener has no certificate.
   static int Find(SSL* ssl, const unsigned char* identity, size_t size, SSL_SESSION** session) {
     *session = nullptr;
-    const ClusterSecret& self = Of(ssl);
-    const size_t refused = self.has_comment_ && !self.CommentIsKey() ? 1 : 0;
-    for (const Key& key : std::span(self.keys_).first(self.keys_.size() - refused)) {
+    for (const Key& key : Of(ssl).keys_) {
       if (!std::ranges::equal(key.identity, std::span(identity, size))) continue;
       *session = NewSession(ssl, key);
       return *session != nullptr ? 1 : 0;
@@ -156,9 +115,7 @@ class ClusterSecret {
     return 1;
   }
 
-  const Host* const host_;
   std::vector<Key> keys_;
-  bool has_comment_ = false;  // its key is the last one
 };
 
 CHRONIK_SDK_END

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The content of a transport's secret_file. Release 0.2 takes every line for a secret, with a byte order mark, and
-// nodes have to connect to that release during an upgrade.
+// The content of a transport's secret_file.
 #pragma once
 
 #include <algorithm>
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -16,14 +14,7 @@ struct ClusterSecretFile {
   static constexpr size_t kSecretBytesMin = 16;
 
   std::vector<std::string> secrets;  // the first is offered, all are accepted
-  std::string leading_comment;       // which release 0.2 offers instead; or empty
   std::string warning;               // or empty
-
-  // Only in a cluster that may still have nodes of release 0.2. A node that is no member yet has version 0.
-  static bool CommentIsKeyAt(uint32_t cluster_version) {
-    constexpr uint32_t kFirstVersionWithComments = 3;
-    return cluster_version != 0 && cluster_version < kFirstVersionWithComments;
-  }
 
   // Throws Error(CHR_E_CONFIG).
   static ClusterSecretFile Read(const std::string& path) {
@@ -42,8 +33,8 @@ struct ClusterSecretFile {
     if (!valid_literally && std::ranges::any_of(plain, is_short))
       throw unusable("a secret must have at least " + std::to_string(kSecretBytesMin) + " bytes");
     ClusterSecretFile file;
-    if (valid_literally)
-      (lines.front() == plain.front() ? file.secrets.emplace_back() : file.leading_comment) = literal.front();
+    // Release 0.5.0 offers the first line as it is stored, with a byte order mark.
+    if (valid_literally && lines.front() == plain.front()) file.secrets.push_back(literal.front());
     for (const std::string& secret : plain)
       file.secrets.insert(file.secrets.end(), {secret, std::string(kByteOrderMark) + secret});
     if (plain.front().starts_with('#')) {

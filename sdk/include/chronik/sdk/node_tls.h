@@ -37,12 +37,6 @@ class NodeTls {
     }
   }
 
-  // Before the handshake of a dialled connection. `attempt` counts the attempts to reach that peer, and is the same for
-  // all connections of one session.
-  void SetAttempt(SSL* ssl, uint64_t attempt) const {
-    if (secret_) secret_->SetAttempt(ssl, attempt);
-  }
-
   // Whether the peer has authenticated in a finished handshake. Both ends must check this before they read or write.
   bool Authenticated(const SSL* ssl) const {
     if (secret_) return ClusterSecret::WasUsed(ssl);
