@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // link_kafka: reads a link's source with Kafka's protocol.
 #include <chronik/sdk/link_source.h>
-#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <vector>
@@ -14,16 +13,12 @@ namespace {
 
 class KafkaSession {
  public:
-  KafkaSession(const chr_link_settings& settings, SharedTokens& tokens)
-      : source_(settings, tokens), host_knows_throttles_(settings.struct_size > offsetof(chr_link_settings, flags)) {}
+  KafkaSession(const chr_link_settings& settings, SharedTokens& tokens) : source_(settings, tokens) {}
 
   void Describe(uint32_t parts, const chr_link_listener& listener) { DescribeSource(source_, parts, listener); }
 
   void Fetch(const chr_link_fetch& fetch, const chr_link_listener& listener) {
-    std::vector<Outcome> outcomes = fetcher_.Fetch(fetch);
-    // A host of ABI 1.2 takes a throttle for a failure, and spends the quota on comparing its last batches.
-    while (!host_knows_throttles_ && !outcomes.empty() && std::ranges::all_of(outcomes, &Outcome::throttled))
-      outcomes = fetcher_.Fetch(fetch);
+    const std::vector<Outcome> outcomes = fetcher_.Fetch(fetch);
     size_t position = 0;
     for (const Outcome& one : outcomes) {
       const chr_link_records records{sizeof records,
@@ -43,7 +38,6 @@ class KafkaSession {
 
  private:
   SourceCluster source_;
-  const bool host_knows_throttles_;
   Fetcher fetcher_{source_};
 };
 

@@ -6,14 +6,12 @@
 #include <chronik/link_source.h>
 #include <chronik/sdk/plugin.h>
 
-#include <algorithm>
 #include <concepts>
 #include <memory>
 
 CHRONIK_SDK_BEGIN
 
-// An exception fails the call, with its text. Fields that the host lacks are zero. The settings keep an older host's
-// struct_size, which tells that it does not know CHR_LINK_THROTTLED.
+// An exception fails the call, with its text. Fields that the host lacks are zero.
 template <class S>
 concept LinkSourceClass =
     PluginClass<S, NoSink> && requires(S& source, typename S::Session& session, const chr_link_listener& listener) {
@@ -36,9 +34,7 @@ class LinkSourceInterface {
                          chr_error* err) noexcept {
     return Guard(err, [&] {
       S& source = PluginAdapter<S, LinkSourceInterface>::Self(self);
-      chr_link_settings copy = CopyIn(*settings);
-      copy.struct_size = std::min(copy.struct_size, settings->struct_size);
-      *session = reinterpret_cast<chr_link_session*>(source.Open(copy).release());
+      *session = reinterpret_cast<chr_link_session*>(source.Open(CopyIn(*settings)).release());
     });
   }
   static chr_status Describe(chr_link_session* session, uint32_t parts, const chr_link_listener* listener,

@@ -57,16 +57,6 @@ inline void LoadTlsFiles(SSL_CTX* context, const TlsFiles& files) {
   if (!taken) throw UnusableFile("tls_cert_file", files.cert_file, TakeOpenSslError());
 }
 
-inline void LoadCertificate(SSL_CTX* context, const std::string& cert_file, const std::string& key_file) {
-  if (cert_file.empty()) throw UnusableFile("tls_cert_file", cert_file, "it names no file");
-  LoadTlsFiles(context, {.cert_file = cert_file, .key_file = key_file});
-}
-
-inline void LoadAuthorities(SSL_CTX* context, const std::string& ca_file) {
-  if (ca_file.empty()) throw UnusableFile("tls_ca_file", ca_file, "it names no file");
-  LoadTlsFiles(context, {.ca_file = ca_file});
-}
-
 // TLS 1.2 or later, without renegotiation, compression or resumption.
 inline void SetTlsDefaults(SSL_CTX* context) {
   SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
