@@ -260,15 +260,6 @@ class OneNode(OwnersTest):
 
 
 class Limited(OwnersTest):
-    def test_an_older_cluster_version_has_no_owners_but_spares_and_reports(self):
-        self.use(Chronikd(["--version-compat=4"], SMALL + STORES_ACLS))
-        text = SHOP + topic("shop.t") + topic("shop.idle") + grant("shop.t") + grant("hr.t")
-        self.assertEqual(self.apply("a.toml", text, "--execute")["claims"], [])
-        self.command("produce shop.t")
-        plan = self.apply("a.toml", SHOP + "topics = []\n" + grant("shop.t"), "--prune")
-        self.assertEqual([step["object"] for step in plan["steps"]], ["topic 'shop.idle'"])
-        self.assertRegex("\n".join(plan["notes"]), "(?s)cluster version 5.*hr.t.*'shop.t' is spared")
-
     def test_a_user_without_an_owner_keeps_its_login_and_rights_while_it_has_clients(self):
         self.use(SecureNode(security="authorization = false", more=SMALL))
         for user in ("shop.busy", "shop.idle"):

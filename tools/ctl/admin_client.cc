@@ -70,17 +70,13 @@ AdminAnswer AskRemotely(const Globals& globals, const protocol::ChronikAdminRequ
       if (answer.status == 403) ThrowRefused(answer);
       if (answer.status != 429 || std::chrono::steady_clock::now() + std::chrono::seconds(1) > deadline) return answer;
     }
-  } catch (const client::ConnectionDropped& dropped) {
-    throw Failure(dropped.code, server + ": " + dropped.what() +
-                                    ". Releases before 0.3.0 take this command only on their own machine");
   } catch (const Failure& failure) {
     if (failure.code != kNotReachable) throw;
     throw Failure(kNotReachable, server + ": " + failure.what());
   }
 }
 
-}  // namespace
-
+// Status and body from `where`, the path of a socket or host:port. Failure(kNotReachable) if nobody answers.
 std::pair<long, std::string> AskHttp(const Globals& globals, const std::string& where, const std::string& method,
                                      const std::string& target, const std::string& body) {
   const bool is_path = where.starts_with('/');
@@ -110,6 +106,8 @@ std::pair<long, std::string> AskHttp(const Globals& globals, const std::string& 
   return {curl.status(), std::move(text)};
 }
 
+}  // namespace
+
 AdminAnswer AskAdmin(const Globals& globals, const std::string& method, const std::string& target,
                      const std::string& body) {
   if (globals.remote) return AskRemotely(globals, {method, target, Bytes::Copy(std::string_view(body))});
@@ -132,13 +130,6 @@ Json::Value GetAdmin(const Globals& globals, const std::string& target) {
   AdminAnswer answer = AskAdmin(globals, "GET", target);
   if (answer.status != 200) ThrowRefused(answer);
   return std::move(answer.body);
-}
-
-Json::Value RunningConfig(const Globals& globals) {
-  const AdminAnswer answer = AskAdmin(globals, "GET", "/v1/config");
-  if (answer.status == 404) return {};
-  if (answer.status != 200) ThrowRefused(answer);
-  return answer.body;
 }
 
 Json::Value PostAdmin(const Globals& globals, const std::string& target, const std::string& body) {

@@ -5,7 +5,6 @@
 #include <json/value.h>
 
 #include <string>
-#include <utility>
 
 #include "tools/ctl/command.h"
 
@@ -16,16 +15,11 @@ struct AdminAnswer {
   Json::Value body;
 };
 
-// Status and body from `where`, the path of a socket or host:port. Failure(kNotReachable) if nobody answers.
-std::pair<long, std::string> AskHttp(const Globals& globals, const std::string& where, const std::string& method,
-                                     const std::string& target, const std::string& body = "");
 // Any status that is JSON is an answer. Failure(kNotReachable) if nobody answers.
 AdminAnswer AskAdmin(const Globals& globals, const std::string& method, const std::string& target,
                      const std::string& body = "");
 // Failure with the endpoint's message unless the status is 200.
 Json::Value GetAdmin(const Globals& globals, const std::string& target);
-// /v1/config; null from a broker of the first release, which lacks that route.
-Json::Value RunningConfig(const Globals& globals);
 Json::Value PostAdmin(const Globals& globals, const std::string& target, const std::string& body = "");
 // For a body that is made of command-line arguments: status 400 is Failure(kUsage).
 Json::Value PostAdminJson(const Globals& globals, const std::string& target, const Json::Value& body);

@@ -40,18 +40,6 @@ void PrintKinds(const Json::Value& health) {
   std::cout << "`chronikctl cluster health` lists the reasons in full.\n";
 }
 
-// Takes the counts out of `health`. Older nodes do not send them, and have to list every partition.
-Json::Value TakePartitionCounts(const Globals& globals, Json::Value& health) {
-  Json::Value counts;
-  if (health.removeMember("partitions", &counts)) return counts;
-  const Json::Value listed = GetAdmin(globals, "/v1/partitions");
-  Json::UInt64 led = 0;
-  for (const Json::Value& partition : listed["partitions"]) led += partition["leader"].isNull() ? 0 : 1;
-  counts["count"] = listed["partitions"].size();
-  counts["with_leader"] = led;
-  return counts;
-}
-
 }  // namespace
 
 std::string DescribeReason(const Json::Value& reason) {
@@ -62,7 +50,8 @@ std::string DescribeReason(const Json::Value& reason) {
 int ClusterStatus(const Globals& globals) {
   const Json::Value cluster = GetAdmin(globals, "/v1/cluster");
   Json::Value health = GetAdmin(globals, "/v1/cluster/health");
-  const Json::Value partitions = TakePartitionCounts(globals, health);
+  Json::Value partitions;
+  health.removeMember("partitions", &partitions);
   size_t alive = 0;
   for (const Json::Value& member : cluster["members"]) alive += member["alive"].asBool() ? 1 : 0;
   if (globals.json()) {

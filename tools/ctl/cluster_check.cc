@@ -44,11 +44,9 @@ struct Advertised {
 };
 
 Advertised ReadAdvertised(const Globals& globals) {
-  const AdminAnswer answer = AskAdmin(globals, "GET", "/v1/cluster/listeners");
-  if (answer.status == 404) throw Failure(kFailed, "the broker that was asked is older than release 0.5.0");
-  if (answer.status != 200) ThrowRefused(answer);
+  const Json::Value advertised = GetAdmin(globals, "/v1/cluster/listeners");
   Advertised all;
-  for (const Json::Value& one : answer.body["listeners"]) {
+  for (const Json::Value& one : advertised["listeners"]) {
     const std::string name = one["name"].asString();
     all.addresses[name][one["node"].asInt()] = one["address"].asString();
     all.protocols[name] = one["protocol"].asString();

@@ -10,7 +10,6 @@
 #include "kernel/config/node_value.h"
 #include "kernel/config/peers.h"
 #include "kernel/config/schema.h"
-#include "kernel/config/scope.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/output.h"
 #include "tools/ctl/setup/added_node.h"
@@ -82,16 +81,14 @@ void RefuseInUse(const Json::Value& cluster, const config::Peer& peer) {
 
 using Sections = std::map<std::string, std::string>;  // their lines, by name
 
-// The settings of the broker that was asked, except its own. An older release does not tell the scopes.
+// The settings of the broker that was asked, except its own.
 void AddSharedSettings(const Json::Value& settings, Sections& sections) {
   for (const Json::Value& setting : settings) {
     const std::string name = setting["key"].asString();
     config::OptionSpec spec;
     spec.section = name.substr(0, name.rfind('.'));
     spec.key = name.substr(name.rfind('.') + 1);
-    if (setting["default"].asBool() || name == "broker.listeners" ||
-        setting.get("scope", config::NameOf(config::ProgramSchema().ScopeOf(name))) == "node")
-      continue;
+    if (setting["default"].asBool() || name == "broker.listeners" || setting["scope"] == "node") continue;
     const std::string line = spec.key + " = " + setting["value"].asString();
     const bool secret = line.find("***") != std::string::npos;
     if (secret) std::cerr << "chronikctl: " << name << " holds a secret; fill it in\n";
@@ -227,7 +224,7 @@ int ClusterAdd(const Globals& globals, const AddOptions& options) {
   const Json::Value cluster = GetAdmin(globals, "/v1/cluster");
   if (!cluster["serving"].asBool()) throw Failure(kFailed, "the broker that was asked has not joined a cluster yet");
   RefuseInUse(cluster, peer);
-  const Json::Value running = RunningConfig(globals);
+  const Json::Value running = GetAdmin(globals, "/v1/config");
   std::string addresses = ListenerLine(cluster, running["settings"], peer);
   if (!options.from.empty()) addresses = AddedNodeAddresses(running, peer, addresses);
   const std::string text = ConfigOf(cluster, running["settings"], peer, addresses);

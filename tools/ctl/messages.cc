@@ -142,7 +142,7 @@ void ResolveRanges(const Globals& globals, const ConsumeOptions& options, const 
   }
 }
 
-// The simple cases need librdkafka alone, which also reads from older brokers.
+// The simple cases need librdkafka alone, which waits for a partition that has no leader.
 std::map<int32_t, ReadRange> RangesOf(const Globals& globals, const ConsumeOptions& options,
                                       const std::set<int32_t>& numbers) {
   std::map<int32_t, ReadRange> ranges;

@@ -10,10 +10,8 @@
 #include <ctime>
 #include <fstream>
 #include <iostream>
-#include <sstream>
 #include <vector>
 
-#include "kernel/config/host_port.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/omissions.h"
 #include "tools/ctl/output.h"
@@ -34,8 +32,8 @@ bool BrokerAnswers(const Globals& globals) try {
   return false;
 }
 
-// A part that cannot be had holds the reason: a bundle is wanted most when the broker is unwell. A broker of an older
-// release, or without a feature, has no such part. Once the broker is `gone`, no part waits for it.
+// A part that cannot be had holds the reason: a bundle is wanted most when the broker is unwell. A broker without a
+// feature has no such part. Once the broker is `gone`, no part waits for it.
 template <class Read>
 Json::Value PartOrError(const Globals& globals, const std::string& name, bool& gone, Read read) {
   try {
@@ -48,28 +46,6 @@ Json::Value PartOrError(const Globals& globals, const std::string& name, bool& g
     error["error"] = failure.what();
     return error;
   }
-}
-
-Json::Value ScrapeMetrics(const Globals& globals, const std::string& http_address) {
-  if (globals.remote) throw Failure(kFailed, "the broker is on another machine; fetch /metrics separately");
-  Result<config::HostPort> address = config::ParseHostPort(http_address);
-  if (!address.ok()) throw Failure(kFailed, "the broker has no HTTP listener");
-  if (address->IsWildcard()) address->host = address->host == "::" ? "::1" : "127.0.0.1";
-  const auto [status, body] = AskHttp(globals, address->ToString(), "GET", "/metrics");
-  if (status != 200) {  // the listener has TLS or a password, for example
-    throw Failure(kFailed, "the HTTP listener answers " + std::to_string(status) + " (" +
-                               body.substr(0, body.find('\n')) + "); fetch /metrics separately");
-  }
-  std::istringstream text(body);
-  return LinesOf(text);
-}
-
-// Only brokers from release 0.5.0 on have the route.
-Json::Value ReadMetrics(const Globals& globals, const std::string& http_address) {
-  const AdminAnswer answer = AskAdmin(globals, "GET", "/v1/metrics");
-  if (answer.status == 404) return ScrapeMetrics(globals, http_address);
-  if (answer.status != 200) ThrowRefused(answer);
-  return answer.body["lines"];
 }
 
 Json::Value DescribeMachine() {
@@ -134,8 +110,7 @@ int SupportBundle(const Globals& globals, const std::string& path) {
   for (const char* route : {"/v1/users", "/v1/acls", "/v1/config/dynamic", "/v1/deleted-topics"}) {
     if (!add(route)) break;
   }
-  const std::string http_address = bundle["config"].get("http_address", "").asString();
-  bundle["metrics"] = PartOrError(globals, "metrics", gone, [&] { return ReadMetrics(globals, http_address); });
+  bundle["metrics"] = PartOrError(globals, "metrics", gone, [&] { return GetAdmin(globals, "/v1/metrics")["lines"]; });
   if (!globals.remote) bundle["machine"] = DescribeMachine();
   if (path.empty()) {
     PrintJson(bundle);

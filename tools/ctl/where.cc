@@ -59,9 +59,7 @@ std::vector<KafkaListener> RunningListeners(const Globals& globals) {
   const Json::Value cluster = GetAdmin(globals, "/v1/cluster");
   const std::string registered = AddressOfNamed(cluster);
   const Destination destination{cluster["cluster_id"].asString(), cluster["node_id"].asInt()};
-  const Json::Value running = RunningConfig(globals);
-  // A broker of the first release has one listener and does not report it.
-  if (running["listeners"].empty()) return {{config::kDefaultListenerName, "plaintext", registered, destination}};
+  const Json::Value running = GetAdmin(globals, "/v1/config");
   std::vector<KafkaListener> listeners;
   for (const Json::Value& listener : running["listeners"]) {
     const auto address = config::ParseHostPort(listener["address"].asString());

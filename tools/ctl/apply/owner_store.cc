@@ -6,7 +6,6 @@
 
 #include "kernel/metadata/owners.h"
 #include "kernel/protocol/errors.h"
-#include "kernel/protocol/generated/api_versions.h"
 #include "kernel/protocol/generated/incremental_alter_configs.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/configs.h"
@@ -17,22 +16,8 @@ namespace {
 
 constexpr int kHttpOk = 200;
 constexpr int kHttpForbidden = 403;
-constexpr int kHttpNotFound = 404;
 
-bool StoresOwners(const Globals& globals) {
-  constexpr int16_t kVersionWithFeatures = 3;
-  protocol::ApiVersionsRequest request;
-  request.client_software_name = "chronikctl";
-  request.client_software_version = "1";
-  const auto response = Ask<protocol::ApiVersionsResponse>(globals, request, kVersionWithFeatures);
-  CheckKafka(response.error_code, "the cluster version");
-  return std::ranges::any_of(response.finalized_features, [](const auto& feature) {
-    return feature.name == metadata::kClusterVersionFeature && feature.max_version_level >= metadata::kOwnersVersion;
-  });
-}
-
-std::optional<OwnersByKey> ReadThroughKafka(const Globals& globals, std::string_view kind) {
-  if (!StoresOwners(globals)) return std::nullopt;
+OwnersByKey ReadThroughKafka(const Globals& globals, std::string_view kind) {
   protocol::DescribeConfigsRequest request;
   request.resources.push_back({metadata::kOwnerResource, std::string(kind), std::nullopt});
   const auto result = Ask<protocol::DescribeConfigsResponse>(globals, request).results.at(0);
@@ -42,13 +27,10 @@ std::optional<OwnersByKey> ReadThroughKafka(const Globals& globals, std::string_
   return owners;
 }
 
-std::optional<OwnersByKey> ReadThroughAdmin(const Globals& globals, std::string_view kind) {
-  const AdminAnswer answer = AskAdmin(globals, "GET", "/v1/owners");
-  if (answer.status == kHttpNotFound) return std::nullopt;
-  if (answer.status != kHttpOk) ThrowRefused(answer);
-  if (!answer.body["stored"].asBool()) return std::nullopt;
+OwnersByKey ReadThroughAdmin(const Globals& globals, std::string_view kind) {
+  const Json::Value listed = GetAdmin(globals, "/v1/owners");
   OwnersByKey owners;
-  for (const Json::Value& row : answer.body["owners"]) {
+  for (const Json::Value& row : listed["owners"]) {
     if (row["key"].asString().starts_with(kind)) owners[row["key"].asString()] = row["owner"].asString();
   }
   return owners;
@@ -87,7 +69,7 @@ void WriteThroughAdmin(const Globals& globals, std::span<const std::string> keys
 
 }  // namespace
 
-std::optional<OwnersByKey> ReadOwners(const Globals& globals, std::string_view kind) {
+OwnersByKey ReadOwners(const Globals& globals, std::string_view kind) {
   return metadata::IsOwnerOfAccess(kind) ? ReadThroughAdmin(globals, kind) : ReadThroughKafka(globals, kind);
 }
 

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,8 +14,7 @@ namespace chronik::ctl {
 
 using OwnersByKey = std::map<std::string, std::string>;
 
-// Returns no value if the cluster stores no owners, because its version or its broker is too old.
-std::optional<OwnersByKey> ReadOwners(const Globals& globals, std::string_view kind);
+OwnersByKey ReadOwners(const Globals& globals, std::string_view kind);
 // Returns the refusals for lack of a right. Throws Failure for any other error.
 std::vector<std::string> WriteOwners(const Globals& globals, const std::vector<std::string>& keys,
                                      const std::string& owner);

@@ -24,7 +24,6 @@ const Ownership::Listing& Ownership::ListingOf(std::string_view kind) {
   Listing listing;
   try {
     listing.owners = ReadOwners(globals_, kind);
-    unsupported_ = unsupported_ || !listing.owners;
   } catch (const Failure& failure) {
     if (failure.code == kNotReachable) throw;
     listing.error = failure.what();

@@ -37,8 +37,6 @@ class Ownership {
   bool is_named() const { return !identity_.owner.empty(); }
   // Counts the objects from this path, too.
   bool OwnsAny(std::string_view kind);
-  // Whether the cluster has been found to store no owners.
-  bool unsupported() const { return unsupported_; }
 
   // Does nothing if the owner is recorded already, or cannot be.
   void Claim(const ManagedObject& object);
@@ -48,7 +46,7 @@ class Ownership {
 
  private:
   struct Listing {
-    std::optional<OwnersByKey> owners;
+    std::optional<OwnersByKey> owners;  // or else the error
     std::string error;
   };
 
@@ -60,7 +58,6 @@ class Ownership {
   const FileIdentity identity_;
   std::map<std::string_view, Listing> listings_;  // by kind
   std::map<std::string, std::string> claims_;
-  bool unsupported_ = false;
 };
 
 }  // namespace chronik::ctl

@@ -125,9 +125,8 @@ std::string Plan::DoubtAbout(const ManagedObject& object) {
   return Owns(object) ? ownership_.Of(object.key).reason : "no file owns it";
 }
 
-// Without owners, a prune is the only way in which a file takes a user or a right back.
 bool Plan::SparesForClients(const ManagedObject& object, const std::string& principal) {
-  if (Owns(object) || ownership_.unsupported()) return false;
+  if (Owns(object)) return false;
   if (options_.adopt && ownership_.Of(object.key).from_this_path()) return false;
   if (!principal_uses_.contains(principal)) principal_uses_[principal] = UseOfPrincipal(globals_, principal);
   const std::string& use = principal_uses_.at(principal);
@@ -248,9 +247,6 @@ int Plan::Finish() {
                   "the plan is " + Id() + ", not '" + *options_.plan_id +
                       "': the file, the options or the cluster have changed; read the plan again, without --execute");
   }
-  if (options_.prune && ownership_.unsupported())
-    Note("no file owns anything, because the cluster stores owners only from cluster version " +
-         std::to_string(metadata::kOwnersVersion));
   const bool drift = !steps_.empty() || drifts_ > 0;
   Json::Value out;
   out["steps"] = out["notes"] = out["claims"] = Json::Value(Json::arrayValue);

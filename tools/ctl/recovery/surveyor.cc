@@ -91,7 +91,7 @@ Json::Value Surveyor::Get(int32_t node, const std::string& path) {
   return {};
 }
 
-// The preview is a refusal whose text has the figures. Brokers of all releases word it alike.
+// The preview is a refusal whose text has the figures. A broker of release 0.5.0 tells them in no other way.
 Copy Surveyor::Preview(int32_t node, const std::string& path) {
   Copy copy{.node = node, .route = path};
   try {
