@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Files, disk space and the work of a start follow the live entries, and trouble with old files stays local.
+#include <cstring>
 #include <filesystem>
 
 #include "plugins/log_wal/store_fixture.h"
@@ -32,6 +33,17 @@ class AgingTest : public StoreTest {
   void Zero(const std::string& path, size_t position, size_t bytes) {
     disk_->Put(path, disk_->Content(path).replace(position, bytes, bytes, '\0'));
   }
+  // Leaves the rows as versions 1 to 3 wrote them. A row ends with its bound and its checksum.
+  void ClearTimestampBounds(const std::string& path) {
+    constexpr size_t kCrcAt = kRowBytes - sizeof(uint32_t);
+    std::string rows = disk_->Content(path);
+    for (size_t row = 0; row + kRowBytes <= rows.size(); row += kRowBytes) {
+      rows.replace(row + kCrcAt - sizeof(uint32_t), sizeof(uint32_t), sizeof(uint32_t), '\0');
+      const uint32_t crc = Crc32c(rows.data() + row, kCrcAt);
+      std::memcpy(rows.data() + row + kCrcAt, &crc, sizeof crc);
+    }
+    disk_->Put(path, rows);
+  }
   // As a replica does, one entry at a time. Returns how many were damaged.
   size_t Repair() {
     return static_cast<size_t>(std::ranges::count_if(model_[1].entries, [&](const LogEntry& entry) {
@@ -42,7 +54,7 @@ class AgingTest : public StoreTest {
     }));
   }
 
-  Options options_ = GapOptions();
+  Options options_ = BulkOptions();
 };
 
 TEST_F(AgingTest, SegmentsFollowThePolicy) {
@@ -87,10 +99,9 @@ TEST_F(AgingTest, GapsKeepFilesAndBytesInProportionToTheLiveEntries) {
 }
 
 TEST_F(AgingTest, RowsWithoutTimestampBoundsAreSearchedOnce) {
-  options_.cluster_version = kReferenceClusterVersion;
-  Reopen();
   for (int i = 0; i < 20; ++i) Append(1, 500, 40);
   FlushAndStop();
+  for (const std::string& path : Indexes()) ClearTimestampBounds(path);
   Reopen();
   const LogEntry& newest = model_[1].entries.back();
   uint64_t before = 0;

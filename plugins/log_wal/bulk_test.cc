@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Goal: large appends reach the disk once, only when the cluster version allows it, and are as durable as all others.
+// Goal: large appends reach the disk once, and are as durable as all others.
 // Method: a store on a test disk that counts writes and fails on demand. crash_test.cc has the random workloads.
 #include <gtest/gtest.h>
 
@@ -105,10 +105,10 @@ TEST_F(BulkTest, LargeAppendsBypassJournalAndMemoryAndSmallOnesDoNot) {
 
 // With the sizes that the plugin ships. The first journal file is zero-filled at the start, whatever is written later.
 TEST_F(BulkTest, BytesOnDiskPerByteAppended) {
-  const auto measure = [&](uint32_t cluster_version, uint64_t groups) {
+  const auto measure = [&](bool by_reference, uint64_t groups) {
     Options options;
     options.directory = "/data";
-    options.cluster_version = cluster_version;
+    if (!by_reference) options.bulk_bytes = kNoReferences;
     options.tail_bytes_max = 0;
     Begin(1, options);
     for (uint64_t id = 2; id <= groups; ++id) {
@@ -124,44 +124,34 @@ TEST_F(BulkTest, BytesOnDiskPerByteAppended) {
     return static_cast<double>(disk_->BytesWritten() - before) / (kBatches * kBatchBytes);
   };
   for (const uint64_t groups : {1, 6}) {
-    const double once = measure(2, groups);
+    const double once = measure(true, groups);
     RecordProperty("groups_" + std::to_string(groups), std::to_string(once));
     EXPECT_GE(once, 1.0);
     EXPECT_LE(once, 1.1) << groups << " groups";
   }
-  EXPECT_GE(measure(1, 1), 2.0);
+  EXPECT_GE(measure(false, 1), 2.0);
 }
 
-TEST_F(BulkTest, VersionThreeIsWrittenOnlyAfterTheClusterVersionRose) {
+TEST_F(BulkTest, JournalFilesHaveTheNewestVersionAndOtherFilesTheBaseVersion) {
   Options options = QuietOptions();
-  options.cluster_version = 1;
+  options.bulk_bytes = kNoReferences;
   Begin(1, options);
-  rig_->store().SetClusterVersion(1);
-  Append(1, 2, 3000);
-  EXPECT_TRUE(JournalHasLastPayload());
   ASSERT_EQ(rig_->Wait(rig_->Checkpoint(1, "state")), CHR_OK);
   model_[1].checkpoint = "state";
   FreeJournal();
-  EXPECT_EQ(JournalVersions(), std::set{2});
+  EXPECT_EQ(JournalVersions(), std::set{5});
   EXPECT_EQ(disk_->Content(LastFile("/checkpoint")).at(0), 2);
   EXPECT_EQ(disk_->Content("/data/journal/flushed").at(0), 2);
-
-  rig_->store().SetClusterVersion(2);
-  Append(1, 2, 3000);
-  EXPECT_TRUE(JournalVersions().contains(3));
-  // The flusher may hold the group for a moment, as a journal file was retired.
-  while (JournalHasLastPayload()) Append(1, 2, 3000);
   CutPowerAndCheck();
 }
 
-TEST_F(BulkTest, AStoreThatIsToldNoVersionReadsReferences) {
+TEST_F(BulkTest, AStoreThatWritesNoReferencesReadsThem) {
   Append(1, 2, 3000);
   PowerCut(SmallOptions());
   ASSERT_TRUE(rig_->Open(1, 0, false).ok());
   Append(1, 2, 3000);
   EXPECT_TRUE(JournalHasLastPayload());
   FreeJournal();
-  EXPECT_EQ(JournalVersions(), std::set{2});
   CutPowerAndCheck();
 }
 
@@ -215,10 +205,10 @@ TEST_F(BulkTest, TheJournalRestoresLostRows) {
   EXPECT_TRUE(disk_->Content(rix) == rows);
 }
 
+// The first reference of a segment is never early.
 TEST_F(BulkTest, AFailedSegmentSyncIsFatalAndAcknowledgesNothing) {
   for (uint32_t seed = 1; seed <= 10; ++seed) {
     Begin(seed, QuietOptions());
-    Append(1, 2, 700);
     disk_->FailSync(".log");
     EXPECT_EQ(rig_->Wait(rig_->Append(1, Continue(model_[1], 2, 3000))), CHR_E_FATAL);
     EXPECT_EQ(rig_->host().fatal_reports().size(), 1u);

@@ -24,7 +24,7 @@ constexpr int kTailPiecesMax = 8;
 BulkWriter::BulkWriter(Store& store, JournalWriter& journal, std::vector<Lane::Operation>& round)
     : store_(store), journal_(journal) {
   const Options& options = store.options();
-  if (!options.sync_always || store.journal_version() < kReferenceFormatVersion) return;
+  if (!options.sync_always) return;
   uint64_t bytes = 0;
   for (const Lane::Operation& operation : round) bytes += operation.bytes;
   if (bytes < options.bulk_bytes) return;
@@ -63,15 +63,15 @@ bool BulkWriter::DefersSync(const Run& run) {
 }
 
 // All groups are written before any is synced, so that a filesystem with a journal commits once for all of them.
-void BulkWriter::Write(bool allows_early) {
+void BulkWriter::Write() {
   for (Run& run : runs_) {
     if (const int error = Lock(run) ? WriteRun(run) : EAGAIN) GiveUp(run, error);
   }
   auto written = runs_ | std::views::filter([](const Run& run) { return run.appender.has_value(); });
   // A start checks the payloads where the frame names them, so the same frame must not drop or replace them.
-  const bool early = allows_early && std::ranges::all_of(written, [](const Run& run) {
-                       return !run.ended && NeedsOnlyLogSync(run) && (DefersSync(run) || !OverwritesLeftovers(run));
-                     });
+  const bool early = std::ranges::all_of(written, [](const Run& run) {
+    return !run.ended && NeedsOnlyLogSync(run) && (DefersSync(run) || !OverwritesLeftovers(run));
+  });
   for (Run& run : written) {
     if (early && DefersSync(run) && !run.appender->SyncsRows()) {
       if (!CHRONIK_MUTANT(deferred_payload_never_synced))

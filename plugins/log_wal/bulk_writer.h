@@ -28,7 +28,7 @@ class BulkWriter {
 
   bool empty() const { return runs_.empty(); }
   // Sets `segment` and `location` of the operations that go by reference. A failed write or sync is fatal.
-  void Write(bool allows_early);
+  void Write();
   // Afterwards the payloads are durable, or the store has failed. Call it before anything that waits for the flusher.
   void AwaitSyncs();
   // After the round was applied, or has failed.

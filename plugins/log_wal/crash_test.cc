@@ -2,8 +2,7 @@
 // Goal: no crash loses or invents anything. Method: a random workload over several groups and lanes on a disk whose
 // power goes at the n-th write, sync or rename; after the reboot every group must equal the state after some prefix of
 // its operations that includes all completed ones, and the store must go on from there, through further crashes.
-// The tests run with all appends in the journal, with the larger ones by reference, with early references, and with
-// most syncs deferred.
+// The tests run with all appends in the journal, with the larger ones by reference, and with most syncs deferred.
 // CHRONIK_CRASH_SCALE multiplies the cuts, CHRONIK_CRASH_SEED is added to every seed, and
 // CHRONIK_CRASH_KEEP=<directory> gets the files as a failed start found them.
 #include <gtest/gtest.h>
@@ -138,7 +137,7 @@ class Workload {
     if (!rig_->is_open(id) && !rig_->Open(id, static_cast<uint32_t>(Random(kLanes))).ok()) return;
     LogImage state = histories_[id].states.back();
     const uint64_t dice = Random(100);
-    if (dice < 4 && options_.cluster_version > 1) return Rewrite(id, state);
+    if (dice < 4 && options_.bulk_bytes != kNoReferences) return Rewrite(id, state);
     if (defers_ && dice < 30) {
       for (int i = 0; i < 4; ++i) Append(id, histories_[id].states.back(), false);
       return;
@@ -232,19 +231,18 @@ uint64_t FromEnvironment(const char* name, uint64_t fallback) {
 uint64_t Scale() { return FromEnvironment("CHRONIK_CRASH_SCALE", 1); }
 uint32_t Seed(uint64_t n) { return static_cast<uint32_t>(FromEnvironment("CHRONIK_CRASH_SEED", 0) + n); }
 
-enum class Appends : uint8_t { kInTheJournal, kByReference, kByEarlyReference, kDeferred };
+enum class Appends : uint8_t { kInTheJournal, kByReference, kDeferred };
 
 Options OptionsOf(Appends appends) {
   if (appends == Appends::kInTheJournal) return SmallOptions();
-  Options options = appends == Appends::kByReference ? BulkOptions() : EarlyOptions();
+  Options options = BulkOptions();
   options.sync_interval_ns = 300'000;
   return options;
 }
 
 std::string NameOf(const testing::TestParamInfo<Appends>& appends) {
   if (appends.param == Appends::kInTheJournal) return "InTheJournal";
-  if (appends.param == Appends::kDeferred) return "Deferred";
-  return appends.param == Appends::kByReference ? "ByReference" : "ByEarlyReference";
+  return appends.param == Appends::kDeferred ? "Deferred" : "ByReference";
 }
 
 // From files that hold two frames, so that the journal is rotated, freed and recycled all the time, to those that
@@ -258,9 +256,7 @@ Options OptionsOf(uint32_t seed, Appends appends) {
 class CrashTest : public testing::TestWithParam<Appends> {};
 
 INSTANTIATE_TEST_SUITE_P(Appends, CrashTest,
-                         testing::Values(Appends::kInTheJournal, Appends::kByReference, Appends::kByEarlyReference,
-                                         Appends::kDeferred),
-                         NameOf);
+                         testing::Values(Appends::kInTheJournal, Appends::kByReference, Appends::kDeferred), NameOf);
 
 TEST_P(CrashTest, EveryOperationOfTheDiskMayBeItsLast) {
   // One workload, cut at operation 1, 2, 3, ... of its second life.

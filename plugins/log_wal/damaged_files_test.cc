@@ -27,13 +27,8 @@ std::string NameOfDamagedFile(const testing::TestParamInfo<DamagedFile>& info) {
 // Group 1 has files of every kind, and its last entry in the journal. Group 2 is a bystander.
 class DamagedFilesFixture : public StoreTest {
  protected:
-  static Options Newest() {
-    Options options = SmallOptions();
-    options.cluster_version = kGapClusterVersion;
-    return options;
-  }
   void SetUp() override {
-    Options eager = Newest();
+    Options eager = SmallOptions();
     eager.tail_bytes_max = 0;
     Boot(eager);
     for (const uint64_t id : {1, 2}) ASSERT_TRUE(rig_->Open(id).ok());
@@ -54,7 +49,7 @@ class DamagedFilesFixture : public StoreTest {
   }
   void Reopen() {
     rig_.reset();
-    ASSERT_NO_FATAL_FAILURE(Boot(Newest()));
+    ASSERT_NO_FATAL_FAILURE(Boot(SmallOptions()));
     for (const uint64_t id : {1, 2}) {
       const Failure opened = rig_->Open(id, 0, false);
       ASSERT_TRUE(opened.ok()) << opened.message;

@@ -12,7 +12,7 @@ namespace chronik_log_wal {
 namespace {
 
 Options NeverDue() {
-  Options options = EarlyOptions();
+  Options options = BulkOptions();
   options.journal_file_bytes = 512 << 10;
   options.segment_bytes = 512 << 10;
   options.sync_interval_ns = options.slow_sync_ns_max = 3'600'000'000'000;

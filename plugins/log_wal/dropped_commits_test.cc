@@ -18,7 +18,7 @@ using LastEntry = DroppedCommits::LastEntry;
 class DroppedCommitsTest : public StoreTest {
  protected:
   static Options Roomy() {
-    Options options = EarlyOptions();
+    Options options = BulkOptions();
     options.journal_file_bytes = options.segment_bytes = 512 << 10;
     options.sync_interval_ns = 3'600'000'000'000;
     return options;

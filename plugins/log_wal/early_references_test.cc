@@ -18,7 +18,7 @@ constexpr size_t kLastPayloadBytes = 3000;
 
 // One journal file and one segment hold a whole test.
 Options RoomyOptions() {
-  Options options = EarlyOptions();
+  Options options = BulkOptions();
   options.journal_file_bytes = 512 << 10;
   options.segment_bytes = 512 << 10;
   return options;
@@ -92,11 +92,9 @@ TEST_F(EarlyReferencesTest, TheSegmentsOfOneRoundAreSyncedAtOnce) {
   EXPECT_EQ(rig_->Wait(tag), CHR_E_FATAL);
 }
 
-TEST_F(EarlyReferencesTest, AnOlderClusterSyncsTheSegmentBeforeItWritesTheFrame) {
-  Options options = RoomyOptions();
-  options.cluster_version = kEarlyClusterVersion - 1;
-  Restart(options);
-  BeginReferences(2);
+TEST_F(EarlyReferencesTest, TheFirstReferenceSyncsItsSegmentBeforeItsFrameIsWritten) {
+  ASSERT_TRUE(rig_->Open(2).ok());
+  Append(2, 1, 10);
   const std::string before = disk_->Content(Journal().back());
   disk_->FailSync(".log");
   EXPECT_EQ(rig_->Wait(rig_->Append(2, Continue(model_[2], 1, 3000))), CHR_E_FATAL);

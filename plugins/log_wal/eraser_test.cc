@@ -63,7 +63,7 @@ class EraserTest : public StoreTest {
   // The store's reads of the clock, and its operations on the disk.
   std::pair<uint64_t, uint64_t> Counts() { return {rig_->host().clock_reads(), disk_->operations() + disk_->reads()}; }
 
-  Options options_ = EarlyOptions();
+  Options options_ = BulkOptions();
 };
 
 TEST_F(EraserTest, ATruncatedPrefixLeavesWhateverThePolicySays) {

@@ -14,15 +14,12 @@
 
 namespace chronik_log_wal {
 
-inline constexpr uint32_t kFormatVersion = 5;  // the newest that this build reads
-// The format of release 0.1.0. Checkpoints and the mark always have it; journal files until the cluster version rises.
+inline constexpr uint32_t kFormatVersion =
+    5;  // of the journal files that this build writes, and the newest that it reads
+// The format of release 0.1.0. Checkpoints and the mark always have it.
 inline constexpr uint32_t kBaseFormatVersion = 2;
-inline constexpr uint32_t kReferenceFormatVersion = 3;   // adds RecordType::kReference
-inline constexpr uint32_t kReferenceClusterVersion = 2;  // allows that format
-inline constexpr uint32_t kGapFormatVersion = 4;         // adds gaps, merged segments and timestamp bounds in rows
-inline constexpr uint32_t kGapClusterVersion = 4;
-inline constexpr uint32_t kEarlyFormatVersion = 5;  // adds PayloadLocation::early
-inline constexpr uint32_t kEarlyClusterVersion = 5;
+inline constexpr uint32_t kReferenceFormatVersion = 3;  // adds RecordType::kReference
+inline constexpr uint32_t kEarlyFormatVersion = 5;      // adds PayloadLocation::early
 inline constexpr uint64_t kFrameAlign = 4096;
 inline constexpr uint64_t kSectorBytes = 512;
 inline constexpr uint64_t kFileHeaderBytes = 4096;

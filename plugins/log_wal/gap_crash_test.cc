@@ -27,7 +27,7 @@ class GapWorkload {
   bool Live(int steps, uint64_t cut) {
     disk_->CrashAfter(cut);
     {
-      Options options = Below(4) == 0 ? EarlyOptions() : Erasing(EarlyOptions());
+      Options options = Below(4) == 0 ? BulkOptions() : Erasing(BulkOptions());
       disk_->quirks.lacks_holes = Below(3) == 0;
       options.segment_bytes = 4 << 10;
       StoreRig rig(disk_, options);

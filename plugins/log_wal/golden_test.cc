@@ -12,9 +12,8 @@
 namespace chronik_log_wal {
 namespace {
 
-Options GoldenOptions(int version = 2) {
-  Options options = version >= 4 ? GapOptions() : version >= 3 ? BulkOptions() : SmallOptions();
-  if (version >= 5) options = EarlyOptions();
+Options GoldenOptions(int version) {
+  Options options = version >= 3 ? BulkOptions() : SmallOptions();
   options.journal_file_bytes = 32 << 10;
   options.segment_bytes = 4 << 10;
   options.file_id_seed = 12345;
@@ -109,7 +108,7 @@ std::shared_ptr<FaultyDisk> ReadDirectory(const std::filesystem::path& directory
 
 class GoldenTest : public testing::TestWithParam<int> {};
 
-TEST_P(GoldenTest, IsRead) {
+TEST_P(GoldenTest, IsReadAndContinued) {
   std::map<uint64_t, LogImage> logs;
   auto fresh = std::make_shared<FaultyDisk>(1);
   {
@@ -130,15 +129,24 @@ TEST_P(GoldenTest, IsRead) {
   const auto disk = ReadDirectory(std::filesystem::path(std::getenv("CHRONIK_SOURCE")) / "plugins/log_wal/testdata" /
                                   ("v" + std::to_string(GetParam())));
   ASSERT_GT(disk->Files("/data/").size(), 3u);
-  StoreRig rig(disk, GoldenOptions());
-  const Failure started = rig.Start();
-  ASSERT_TRUE(started.ok()) << started.message;
-  EXPECT_EQ(rig.Groups().size(), logs.size());
-  for (const auto& [id, wanted] : logs) {
-    LogImage found;
-    ASSERT_TRUE(rig.Open(id, 0, false).ok());
-    ASSERT_EQ(rig.ReadImage(id, &found), CHR_OK);
-    EXPECT_EQ(found, wanted) << Describe(found) << "\n" << Describe(wanted);
+  // Each start finds what the one before has added to the old files, through the journal and by reference.
+  for (int start = 0; start < 3; ++start) {
+    SCOPED_TRACE("start " + std::to_string(start));
+    StoreRig rig(disk, GoldenOptions(kFormatVersion));
+    const Failure started = rig.Start();
+    ASSERT_TRUE(started.ok()) << started.message;
+    EXPECT_EQ(rig.Groups().size(), logs.size());
+    for (auto& [id, wanted] : logs) {
+      LogImage found;
+      ASSERT_TRUE(rig.Open(id, 0, false).ok());
+      ASSERT_EQ(rig.ReadImage(id, &found), CHR_OK);
+      EXPECT_EQ(found, wanted) << Describe(found) << "\n" << Describe(wanted);
+      for (const size_t bytes : {800, 30, 900, 700}) {
+        const auto entries = Continue(wanted, 2, bytes, 8);
+        ASSERT_EQ(rig.Wait(rig.Append(id, entries)), CHR_OK);
+        wanted.Append(entries);
+      }
+    }
   }
 }
 

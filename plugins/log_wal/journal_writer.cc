@@ -245,8 +245,7 @@ JournalWriter::Outcome JournalWriter::Rotate(uint64_t frame_bytes, uint64_t rese
   JournalFile next;
   CollectStates(&states, &next.groups);
   const uint64_t start_bytes = kFileHeaderBytes + (states.record_count() > 0 ? states.padded_bytes() : 0);
-  next.header = {store_.NextFileId(), store_.run(),    lane_,
-                 file_sequence_ + 1,  frame_sequence_, store_.journal_version()};
+  next.header = {store_.NextFileId(), store_.run(), lane_, file_sequence_ + 1, frame_sequence_, kFormatVersion};
   next.size = start_bytes + frame_bytes + reserve;
   int error = store_.pool().Take(&next, NextFileBytes(next.groups.size()), to_begin);
   if (error == 0) error = MakeRoom(&next, start_bytes, frame_bytes, reserve);

@@ -114,7 +114,8 @@ Lane::Outcome Lane::Commit(std::vector<Operation>& round) {
   RenewFile(round);
   SyncPayloadsBeforeChanges(round);
   BulkWriter bulk(store_, journal_, round);
-  if (!bulk.empty() && PrepareForReferences()) bulk.Write(journal_.file().header.version >= kEarlyFormatVersion);
+  // On a full disk the frame would probably fail after the segments were written.
+  if (!bulk.empty() && !full_ && !store_.fatal()) bulk.Write();
   Outcome outcome{CHR_E_FATAL, "an earlier write failed permanently"};
   if (!store_.fatal()) outcome = Write(round, bulk);
   bulk.AwaitSyncs();
@@ -125,14 +126,10 @@ Lane::Outcome Lane::Commit(std::vector<Operation>& round) {
   return outcome;
 }
 
-// The version of the journal also speaks for the segments, so it follows the cluster version at once.
 void Lane::RenewFile(const std::vector<Operation>& round) {
   const bool erases =
       journal_.file().used_since < store_.pool().epoch() && std::ranges::any_of(round, &Operation::renews);
-  const uint32_t version = store_.journal_version();
-  const bool outdated = !full_ && journal_.file().header.version < version && version >= kGapFormatVersion;
-  if (store_.fatal() || !(erases || outdated)) return;
-  if (journal_.Rotate(0, journal_.ReserveBytes(), !erases).status >= 0 || !erases) return;
+  if (store_.fatal() || !erases || journal_.Rotate(0, journal_.ReserveBytes()).status >= 0) return;
   if (!store_.fatal()) journal_.RetireIntoReserve();  // this file may hold the space that another lane lacks
   store_.eraser().EraseAfter(store_.eraser().period_ns(), {EraseSchedule::Kind::kJournal});
 }
@@ -142,15 +139,6 @@ void Lane::RenewFile(const std::vector<Operation>& round) {
 void Lane::SyncPayloadsBeforeChanges(const std::vector<Operation>& round) {
   if (journal_.has_unsynced_payloads() && !store_.fatal() && std::ranges::any_of(round, MustSync))
     (void)journal_.Sync();
-}
-
-// False: this round goes through the journal. A reference needs a file whose header has its format version, since an
-// older build would take the frame for a torn one. On a full disk the frame would probably fail after the segments were
-// written.
-bool Lane::PrepareForReferences() {
-  if (full_ || store_.fatal()) return false;
-  return journal_.file().header.version >= kReferenceFormatVersion ||
-         journal_.Rotate(0, journal_.ReserveBytes()).status >= 0;
 }
 
 // Clients that write faster than segments take it get the flusher's pace, in many short waits (decision 34).

@@ -91,7 +91,6 @@ class Lane {
   Outcome Commit(std::vector<Operation>& round);
   void RenewFile(const std::vector<Operation>& round);
   void SyncPayloadsBeforeChanges(const std::vector<Operation>& round);
-  bool PrepareForReferences();
   Outcome Write(std::vector<Operation>& round, BulkWriter& bulk);
   Outcome AddFrame(FrameBuilder& frame, uint64_t reserve, bool cached, BulkWriter& bulk);
   chr_status Prepare(Operation& operation, std::string* message);

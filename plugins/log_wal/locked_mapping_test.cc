@@ -34,7 +34,6 @@ class LockedMappingTest : public ::testing::Test {
     options.directory = directory_;
     options.journal_file_bytes = 1 << 20;
     rig_ = std::make_unique<StoreRig>(MakePosixFileSystem(), options);
-    rig_->store().SetClusterVersion(2);
     ASSERT_TRUE(rig_->Start().ok());
     ASSERT_TRUE(rig_->Open(1).ok());
     for (uint64_t index = 1; index <= 16; ++index) {

@@ -84,7 +84,7 @@ const chr_option kOptions[] = {
      0},
     {"bulk_size", "bytes", "256KiB", "1KiB..4GiB",
      "A partition that appends this much in one commit is written once, to its segment, instead of to the journal too. "
-     "Each such partition costs the commit one more fdatasync. Needs cluster version 2 and sync = \"always\".",
+     "Each such partition costs the commit one more fdatasync. Needs sync = \"always\".",
      0},
     {"bulk_io", "enum:auto,direct,cached", "auto", nullptr,
      "direct: bulk appends bypass the page cache, which takes less CPU. cached: consumers that lag can read them from "
@@ -237,8 +237,6 @@ chr_status Rewrite(void* self, chr_log_group* group, const chr_log_entry* entrie
   return Guard(nullptr, [&] { return Of(self).Rewrite(group, entries, count, done); });
 }
 
-void SetClusterVersion(void* self, uint32_t version) noexcept { Of(self).SetClusterVersion(version); }
-
 chr_status Locate(void*, const chr_buf* payload, chr_log_location* out) noexcept {
   return LocateMapped(*payload, out) ? CHR_OK : CHR_E_NOT_FOUND;
 }
@@ -291,7 +289,7 @@ const chr_log_store kTable{sizeof(chr_log_store),
                            &Stats,
                            &Rewritable,
                            &Rewrite,
-                           &SetClusterVersion,
+                           nullptr,  // set_cluster_version: every supported cluster version reads the one format
                            &Locate,
                            &SetPolicy,
                            &DiskBytes,

@@ -97,7 +97,6 @@ chr_status Store::Rewrite(chr_log_group* handle, const chr_log_entry* entries, s
     const bool ascending = CHR_LOG_SPAN(entries[i]) <= entries[i].index &&
                            (i == 0 || CHR_LOG_FIRST_INDEX(entries[i]) > entries[i - 1].index);
     if (!ascending || entries[i].index >= end || size > kEntryBytesMax) return CHR_E_INVALID;
-    if (CHR_LOG_SPAN(entries[i]) > 0) SetClusterVersion(kGapClusterVersion);
   }
   auto to_write = std::make_shared<std::vector<Entry>>(Taken(entries, count));
   const bool taken = PostBlocking([this, group = handle->group, to_write, done] {

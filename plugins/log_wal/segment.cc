@@ -19,7 +19,7 @@ namespace {
 // In seconds plus one, rounded up; 0 if it is unknown.
 uint32_t EncodeTimestampBound(const Segment& segment) {
   const int64_t bound = segment.timestamp_bound();
-  if (!segment.bounds_timestamps || bound / 1000 + 2 > int64_t{UINT32_MAX}) return 0;
+  if (bound / 1000 + 2 > int64_t{UINT32_MAX}) return 0;
   return static_cast<uint32_t>((bound + 999) / 1000 + 1);
 }
 

@@ -53,9 +53,8 @@ struct Segment {
   int64_t max_timestamp = -1;
   // Set if max_timestamp lacks the rows that a start has found. It is kUnknownTimestamp until a search has read them.
   std::shared_ptr<std::atomic<int64_t>> older_timestamp;
-  bool lacks_index = false;        // during a start: `.rix` is gone, and is made anew without rows
-  bool lacks_log = false;          // the same for `.log`
-  bool bounds_timestamps = false;  // in the rows that are added
+  bool lacks_index = false;  // during a start: `.rix` is gone, and is made anew without rows
+  bool lacks_log = false;    // the same for `.log`
   uint64_t log_bytes = 0;
   uint64_t packed_bytes = 0;  // of both files, if it is packed
   uint64_t freed_bytes = 0;   // of the hole with which `.log` begins, as far as the eraser has seen it

@@ -56,18 +56,6 @@ std::string Store::group_directory(uint64_t id, uint64_t birth) const {
 
 uint64_t Store::NextFileId() { return next_file_id_.fetch_add(0x9e3779b97f4a7c15u); }
 
-void Store::SetClusterVersion(uint32_t version) {
-  for (uint32_t known = cluster_version_.load();
-       version > known && !cluster_version_.compare_exchange_weak(known, version);) {
-  }
-}
-
-uint32_t Store::journal_version() const {
-  if (cluster_version_.load() >= kEarlyClusterVersion) return kEarlyFormatVersion;
-  if (cluster_version_.load() >= kGapClusterVersion) return kGapFormatVersion;
-  return cluster_version_.load() >= kReferenceClusterVersion ? kReferenceFormatVersion : kBaseFormatVersion;
-}
-
 // `erase_ms` is not read: every group gets the store's minimum, erase_delay (LS-41).
 void Store::SetPolicy(chr_log_group* handle, const chr_log_policy& policy) {
   const std::scoped_lock lock(handle->group->mutex);
@@ -84,7 +72,6 @@ SegmentPtr Store::NewSegment(const Group& group, uint64_t first_index, uint32_t 
   segment->path = SegmentPath(group.directory, group.state.incarnation, first_index, generation);
   segment->generation = generation;
   segment->first_index = first_index;
-  segment->bounds_timestamps = journal_version() >= kGapFormatVersion;
   segment->begun_ns = host_.NowNs();
   return segment;
 }

@@ -52,7 +52,6 @@ struct Options {
   // A group that appends this much in one round bypasses the journal (decision 52).
   uint64_t bulk_bytes = 256ull << 10;
   BulkIo bulk_io = BulkIo::kAuto;
-  uint32_t cluster_version = 1;  // until SetClusterVersion raises it
   uint64_t segment_bytes = 128ull << 20;
   uint64_t inflight_bytes_max = 64ull << 20;                      // per lane
   uint64_t tail_bytes_max = 32ull << 20;                          // entries kept in memory until the flusher takes them
@@ -112,7 +111,6 @@ class Store {
   chr_status Rewrite(chr_log_group* group, const chr_log_entry* entries, size_t count, chr_done done);
   Failure Checkpoint(chr_log_group* group, chr_buf* out);
   void Stats(chr_log_stats* out);
-  void SetClusterVersion(uint32_t version);
   static void SetPolicy(chr_log_group* handle, const chr_log_policy& policy);
 
   // For lanes and readers.
@@ -124,7 +122,6 @@ class Store {
   // Births, incarnations and residences of groups.
   uint64_t NextNumber() { return next_number_.fetch_add(1); }
   uint64_t NextFileId();
-  uint32_t journal_version() const;  // the format of new journal files
   uint64_t run() const { return run_; }
   std::string journal_directory() const { return options_.directory + "/journal"; }
   std::string groups_directory() const { return options_.directory + "/groups"; }
@@ -233,7 +230,6 @@ class Store {
   const Options options_;
   const chr_log_sink* sink_ = nullptr;
   Counters counters_;
-  std::atomic<uint32_t> cluster_version_{options_.cluster_version};
   std::atomic<uint64_t> next_order_{1};
   std::atomic<uint64_t> next_number_{1};
   std::atomic<uint64_t> next_file_id_{1};

@@ -166,6 +166,7 @@ Options SmallOptions() {
   options.directory = "/data";
   options.journal_file_bytes = 64 << 10;
   options.bulk_frame_bytes = 8 << 10;
+  options.bulk_bytes = kNoReferences;
   options.segment_bytes = 16 << 10;
   options.tail_bytes_max = 24 << 10;
   options.recovery_bytes_max = 32 << 10;
@@ -177,20 +178,7 @@ Options SmallOptions() {
 
 Options BulkOptions() {
   Options options = SmallOptions();
-  options.cluster_version = kReferenceClusterVersion;
   options.bulk_bytes = 1 << 10;
-  return options;
-}
-
-Options GapOptions() {
-  Options options = BulkOptions();
-  options.cluster_version = kGapClusterVersion;
-  return options;
-}
-
-Options EarlyOptions() {
-  Options options = GapOptions();
-  options.cluster_version = kEarlyClusterVersion;
   return options;
 }
 

@@ -92,14 +92,12 @@ class FakeHost {
   std::thread thread_;
 };
 
-// Small files, so that little data goes through every stage.
+inline constexpr uint64_t kNoReferences = UINT64_MAX;  // as Options::bulk_bytes
+
+// Small files, so that little data goes through every stage. All appends go through the journal.
 Options SmallOptions();
-// The same at cluster version 2, with appends by reference from 1 KiB on.
+// The same with appends by reference from 1 KiB on.
 Options BulkOptions();
-// The same at cluster version 4.
-Options GapOptions();
-// The same with early references.
-Options EarlyOptions();
 // These options with deleted entries erased at once.
 Options Erasing(Options options);
 

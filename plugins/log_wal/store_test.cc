@@ -77,7 +77,6 @@ TEST_F(StoreTest, TheNewestEntryIsFoundThoughItsSegmentPromisesMoreThanTheReadMa
 
 TEST_F(StoreTest, ALookUpByTimestampReadsManyRowsAtOnceAndAsksForTheNewestInOneSegmentOnly) {
   EagerFlusher();
-  rig_->store().SetClusterVersion(kGapClusterVersion);
   ASSERT_TRUE(rig_->Open(1).ok());
   for (int i = 0; i < 20; ++i) {
     Append(1, 500, 30);

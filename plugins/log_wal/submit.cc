@@ -149,7 +149,6 @@ chr_status Store::Submit(uint32_t lane_id, const chr_log_op* ops, size_t count, 
     }
     for (const Entry& entry : operation.record.entries) {
       operation.bytes += entry.meta.size + kEntryHeaderBytes;
-      if (entry.meta.span > 0) SetClusterVersion(kGapClusterVersion);  // a peer has learnt of it first
     }
     operation.bytes += operation.record.blob.size() + kFrameHeaderBytes;
     if (operation.defers_sync) group.has_deferred.store(true);
