@@ -14,9 +14,6 @@
 namespace chronik::api {
 namespace {
 
-// For open transactions. Later requests on the connection wait meanwhile.
-constexpr std::chrono::milliseconds kMarkerPatienceMax{5000};
-
 // Of a topic that is only compacted the newest record of each key stays.
 Result<metadata::TopicPtr> RemovesOld(Result<metadata::TopicPtr> found) {
   if (!found.ok()) return found;
@@ -53,8 +50,7 @@ void HandleDeleteRecords(CallPtr call) {
       call->access.NoteChange("topic '" + topic.name + "' partition " + std::to_string(partition.partition_index) +
                               " before offset " + std::to_string(partition.offset));
       places.emplace_back(response.topics.size() - 1, out_topic.partitions.size() - 1);
-      items.push_back({*ref, Offset(partition.offset),
-                       std::min(std::chrono::milliseconds(request.timeout_ms), kMarkerPatienceMax)});
+      items.push_back({*ref, Offset(partition.offset)});
     }
   }
   broker::Broker& broker = call->broker;

@@ -9,10 +9,8 @@ namespace chronik::archive {
 struct Access {
   bool uploads = false;
   bool deletes = false;
-  bool marks_compactable = false;  // the cluster version allows Chunk::compactable
   metadata::TermFloor floor = {};
 
-  bool merges = false;  // the cluster version allows merged chunks and manifest tails
   friend bool operator==(const Access&, const Access&) = default;
 };
 

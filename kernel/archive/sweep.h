@@ -5,7 +5,7 @@
 // deleted ones. Histories fork in two ways, and the chunks of the other branch may be the last copy of their records:
 //   - A forced recovery, a failover or a take-over skips many terms. Unnamed chunks from before it are set aside.
 //   - A copy of a data directory runs. The sink then has a manifest that this branch has not reached, and is left
-//   alone. From cluster version 3 on, the lease (lease_watch.h) stops such a copy earlier.
+//   alone. The lease (lease_watch.h) stops such a copy earlier.
 #pragma once
 
 #include <cstdint>

@@ -87,16 +87,6 @@ TEST_F(AgedArchiveTest, DamageInTheTierIsReportedUntilItIsPutBackOrDeleted) {
   }
 }
 
-TEST_F(AgedArchiveTest, ClusterVersion3WritesOnlyWhatItsReleaseReads) {
-  highest_version_ = 3;
-  StartAll();
-  Create(Tiered());
-  Trickle(70);
-  EXPECT_EQ(ManifestAt(1).chunks.size(), 70U);
-  EXPECT_EQ(ObjectsOfThePartition(), 71U);
-  EXPECT_EQ(Markers(), 1U);
-}
-
 TEST_F(AgedArchiveTest, AnAbsentMemberHoldsOnlyTheChunksThatItKnows) {
   StartAll();
   Create(Tiered());

@@ -313,23 +313,6 @@ TEST_F(ArchiveTest, ACheckpointForATruncationKnowsTheBatchesJustBeforeIt) {
   EXPECT_EQ(Produce(1, ref_, "once", seconds(5), first).base_offset, Offset(11));
 }
 
-TEST_F(ArchiveTest, NothingIsArchivedBeforeTheUpgradeIsFinalized) {
-  highest_version_ = metadata::kFirstClusterVersion;
-  StartAll();
-  Create();
-  Write(30);
-  threads_.Advance(2 * kMaxDelay);
-  EXPECT_THAT(requests_, testing::IsEmpty());
-  EXPECT_THAT(Health(1), HasSubstr("not_archiving"));
-  EXPECT_THAT(SetConfig("remote.storage.enable", "true")->message, HasSubstr("needs cluster version 2"));
-  highest_version_ = metadata::kNewestClusterVersion;
-  for (const uint64_t node : {1, 2, 3}) Stop(node);
-  StartAll();
-  Command(At(1), &controller::Upgrades::Finalize, metadata::kNewestClusterVersion, false, seconds(5),
-          [](const Status& status) { EXPECT_TRUE(status.ok()); });
-  Until([&] { return ManifestAt(1).end.offset == Offset(30); });
-}
-
 TEST_F(ArchiveTest, CompactionWaitsForTheArchiveWhichThenShrinksToo) {
   StartAll();
   Create({{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "100"}, {"delete.retention.ms", "0"}});
@@ -467,12 +450,6 @@ TEST_F(ArchiveTest, ANodeThatCannotReadItsTierDoesNotLead) {
   EXPECT_EQ(Partitions(1, "t")->front().remote_faults.at(NodeId(3)), model::ReplicaFault::kUnreadableTier);
 }
 
-TEST_F(ArchiveTest, AOnceTieredTopicKeepsItsTombstonesAtClusterVersion2) {
-  highest_version_ = metadata::kArchiveVersion;
-  DeleteAKeyOfAOnceTieredTopic();
-  EXPECT_EQ(FirstRecordAt(1), Offset(1));
-}
-
 TEST_F(ArchiveTest, AReadFailureOfADeletedTierIsNotHeldAgainstTheNextTier) {
   const auto unreadable = [&] { return Partitions(1, "t")->front().local->tier_unreadable; };
   StartAll();
@@ -493,8 +470,7 @@ class LeaseTest : public ArchiveFixture {
  protected:
   metadata::ImagePtr Image() { return At(1).on(ShardId(0)).cluster.image(); }
   void PutMarker(uint64_t epoch) {
-    bucket_[archive::LeaseKey(Image()->cluster_id(), Term(1), epoch, highest_version_ > 3 ? 1 : 0)] =
-        Bytes::Copy(AsBytes("x"));
+    bucket_[archive::LeaseKey(Image()->cluster_id(), Term(1), epoch, 1)] = Bytes::Copy(AsBytes("x"));
   }
   void SetFreeBytes(int64_t bytes) {
     adjust_ = [bytes, usual = adjust_](model::Settings& settings, BrokerNode::Environment& environment) {
@@ -562,20 +538,6 @@ TEST_F(LeaseTest, RenewalsSpareTheLastFreeSpace) {
   StartAll();
   threads_.Advance(seconds(60));
   EXPECT_EQ(Image()->archive_lease().renewals, 0u);
-}
-
-TEST_F(LeaseTest, MarkersThatCannotBeRemovedDoNotPileUp) {
-  highest_version_ = 3;
-  StartAll();
-  threads_.Advance(seconds(15));
-  fate_ = [](Call call) { return sink::TestSink::Fate{.fails = call == Call::kRemove, .lost = call == Call::kRemove}; };
-  for (uint64_t epoch = 1; epoch <= 500; ++epoch) PutMarker(epoch);
-  const size_t objects = bucket_.size();
-  threads_.Advance(seconds(30));
-  EXPECT_EQ(bucket_.size(), objects);
-  EXPECT_THAT(Health(1), testing::HasSubstr("archive_failing"));
-  fate_ = nullptr;
-  Until([&] { return bucket_.size() < 10; });
 }
 
 TEST_F(LeaseTest, DeletingATopicOfABackupSparesTheOriginalsChunksOfTheSameGroup) {

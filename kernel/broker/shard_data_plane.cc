@@ -52,7 +52,7 @@ void ShardDataPlane::DeleteRecords(std::vector<model::DeleteRecordsItem> items,
                                    Callback<std::vector<model::DeleteRecordsOutcome>> done) {
   partition::Scatter(shards_, here_.executor, std::move(items), std::move(done),
                      [](auto& partition, const auto& item, auto answer) {
-                       partition.retention().DeleteRecords(item.before, item.patience, std::move(answer));
+                       partition.retention().DeleteRecords(item.before, std::move(answer));
                      });
 }
 

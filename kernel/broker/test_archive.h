@@ -23,7 +23,6 @@ class ArchiveFixture : public ClusterTest {
     adjust_ = [this](model::Settings& settings, BrokerNode::Environment& environment) {
       settings.retention_check_interval = std::chrono::milliseconds(500);
       settings.cleaner_backoff = std::chrono::milliseconds(500);
-      settings.highest_cluster_version = highest_version_;
       settings.balancer.mode = model::BalancerOptions::Mode::kOff;
       if (without_sink_.contains(settings.node_id.value)) return;
       settings.archive = {.enabled = true,
@@ -138,7 +137,6 @@ class ArchiveFixture : public ClusterTest {
   std::function<sink::TestSink::Fate(Call)> fate_;
   std::function<void(archive::Options&)> adjust_archive_;
   std::vector<std::string> requests_;
-  metadata::ClusterVersion highest_version_ = metadata::kNewestClusterVersion;
   uint64_t last_random_ = 0;
   model::PartitionRef ref_;
   int64_t end_ = 0;

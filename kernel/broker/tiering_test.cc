@@ -36,6 +36,17 @@ class TieringTest : public ArchiveFixture {
     }
     return found;
   }
+  // Runs `work` on the partition's shard of that node.
+  void OnPartition(uint64_t at, const std::function<void(partition::Partition&)>& work) {
+    const partition::ShardState& shard = At(at).controller().context().shards.of(ref_.group);
+    shard.executor.Post([&] { work(*shard.Find(ref_.group)); });
+    threads_.Advance(std::chrono::milliseconds(100));
+  }
+  // Leaves the replicas as a checkpoint from before cluster version 5 does.
+  void ForgetSegments() {
+    for (const uint64_t node : {1, 2, 3})
+      OnPartition(node, [](partition::Partition& replica) { replica.context().retention = {}; });
+  }
   int64_t NowMs() const { return network_thread_.WallNow().time_since_epoch().count(); }
 };
 
@@ -179,10 +190,11 @@ TEST_F(TieringTest, ChunksStayUntilTheirWholeSegmentIsOld) {
 }
 
 TEST_F(TieringTest, ChunksWithoutSegmentsStayUntilTheySpanOne) {
-  highest_version_ = metadata::kSegmentsVersion - 1;
   FillTheTier({{"segment.ms", "25000"}, {"retention.ms", "60000"}});
+  ForgetSegments();
   threads_.Advance(seconds(40));
   Write(30);
+  ForgetSegments();
   threads_.Advance(seconds(25));
   ExpectWhole(1);
   threads_.Advance(seconds(20));
@@ -197,6 +209,27 @@ TEST_F(TieringTest, RetentionBySizeCountsTheTier) {
   const int64_t start = ListOffset(model::kEarliestTimestamp).offset.value;
   EXPECT_THAT(end_ - start, testing::AllOf(testing::Ge(10000 / 400), testing::Le(14000 / 350)));
   ExpectWhole(1, start);
+}
+
+// Chunks from before cluster version 4 do not say how much of them is acknowledgements.
+TEST_F(TieringTest, UnmeasuredChunksOfAQueuePushOutNoRecords) {
+  FillTheTier({{"retention.exact", "true"}});
+  OnPartition(1, [](partition::Partition& leader) {
+    replica::Proposal start;
+    start.kind = raft::EntryKind::kShare;
+    start.body = share::ProgressTable::StartEntry("g", 1, {Offset(0)});
+    EXPECT_TRUE(leader.replica().Propose(std::move(start), replica::WaitFor::kCommitted, [](const Status&) {}).ok());
+  });
+  for (const uint64_t node : {1, 2, 3}) {
+    for (archive::Chunk& chunk : const_cast<archive::Manifest&>(ManifestAt(node)).chunks) chunk.internal_bytes = 0;
+  }
+  ASSERT_FALSE(SetConfig("retention.bytes", "10000"));
+  threads_.Advance(seconds(2));
+  EXPECT_EQ(ListOffset(model::kEarliestTimestamp).offset, Offset(0));
+  Write(60);
+  AwaitArchived();
+  threads_.Advance(seconds(2));
+  EXPECT_GE(ListOffset(model::kEarliestTimestamp).offset, Offset(60)) << "newer records have reached the limit";
 }
 
 TEST_F(TieringTest, TurningItOffKeepsTheRecords) {

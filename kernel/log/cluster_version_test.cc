@@ -15,11 +15,11 @@ uint32_t VersionHeardWith(size_t table_size) {
   uint32_t heard = 0;
   LogStore store(std::vector<Executor*>{});
   EXPECT_TRUE(store.Attach(table, &heard).ok());
-  store.SetClusterVersion(2);
+  store.SetClusterVersion(6);
   return heard;
 }
 
-TEST(ClusterVersionTest, ReachesAStoreThatHasTheSlot) { EXPECT_EQ(VersionHeardWith(sizeof(chr_log_store)), 2u); }
+TEST(ClusterVersionTest, ReachesAStoreThatHasTheSlot) { EXPECT_EQ(VersionHeardWith(sizeof(chr_log_store)), 6u); }
 
 TEST(ClusterVersionTest, ATableOfVersion1_0IsNotCalled) { EXPECT_EQ(VersionHeardWith(CHR_LOG_STORE_1_0_SIZE), 0u); }
 

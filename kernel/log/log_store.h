@@ -109,6 +109,7 @@ class LogStore {
   // Likewise, and begins a new period for LaneProgress::fastest_write.
   LaneProgress TakeProgressOf(ShardId lane);
 
+  static constexpr uint32_t kOldestClusterVersion = 5;  // until SetClusterVersion is called
   // Lets the store write the formats of this cluster version, which must be durable on this node. Control thread.
   void SetClusterVersion(uint32_t version);
   uint32_t cluster_version() const { return cluster_version_.load(); }  // any thread
@@ -176,7 +177,7 @@ class LogStore {
   chr_log_store table_{};
   void* self_ = nullptr;
   chr_log_caps caps_{};
-  std::atomic<uint32_t> cluster_version_{1};
+  std::atomic<uint32_t> cluster_version_{kOldestClusterVersion};
   chr_log_sink sink_{};
   std::vector<std::unique_ptr<Lane>> lanes_;
 };

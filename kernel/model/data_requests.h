@@ -149,8 +149,7 @@ inline constexpr Offset kAllRecords{-1};
 
 struct DeleteRecordsItem {
   PartitionRef partition;
-  Offset before;                          // kAllRecords: up to the high watermark
-  std::chrono::milliseconds patience{0};  // for transactions that are open before it
+  Offset before;  // kAllRecords: up to the high watermark
 };
 
 struct DeleteRecordsOutcome {

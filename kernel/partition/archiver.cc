@@ -75,10 +75,6 @@ Archiver::Archiver(ShardArchive& shard, const PartitionContext& context, const P
 const archive::Manifest& Archiver::manifest() const { return archive_.manifest(); }
 
 archive::LeaderLog Archiver::DescribeLog() const {
-  const auto merges = [this](bool on_disk) {
-    return shard_.access().merges ? archive::MergeLimitsOf(context_.settings, shard_.options(), on_disk)
-                                  : archive::MergeLimits{};
-  };
   // Deleted records that await their backup are pending like any others.
   const Offset start = AwaitsBackup(context_, archive_) ? std::max(manifest().end.offset, replica_.first_offset())
                                                         : context_.log_start_offset();
@@ -90,8 +86,8 @@ archive::LeaderLog Archiver::DescribeLog() const {
           .compacting = archive_.compacting(),
           .disk_full = replica_.disk_full(),
           .keeps_chunks = archive_.horizon_is_catching_up(),
-          .local_merges = merges(true),
-          .tier_merges = merges(false)};
+          .local_merges = archive::MergeLimitsOf(context_.settings, shard_.options(), true),
+          .tier_merges = archive::MergeLimitsOf(context_.settings, shard_.options(), false)};
 }
 
 void Archiver::Wake() {
@@ -337,10 +333,9 @@ void Archiver::ReadEntries(LogIndex from, LogIndex last, log::ReadCallback done)
 
 // The archive's log start moves only with the entries that preceded the move, so a restore finds a state that existed.
 void Archiver::OnUploaded(Offset start, archive::Chunk chunk) {
-  chunk.compactable = context_.settings.compact && shard_.access().marks_compactable;
+  chunk.compactable = context_.settings.compact;
   // Retention takes 0 for unknown.
   if (chunk.internal_bytes == 0 && chunk.log_bytes > 0) chunk.internal_bytes = 1;
-  if (!shard_.access().merges) chunk.internal_bytes = 0;  // both came with cluster version 4
   if (read_compacted_ && !planner_.OnCompactedChunk(chunk, manifest(), DescribeLog()))
     return Fail({ErrorCode::kOverloaded, "the earlier chunks have to be replaced first"});
   for (const auto& [index, offset] : log_starts_) {
@@ -393,7 +388,7 @@ void Archiver::Propose(const archive::Change& change) {
 void Archiver::Publish() {
   const archive::ManifestPublisher::Copy copy =
       publisher_.Next(manifest(), archive::ManifestKey(shard_.cluster_id(), group_, manifest()),
-                      shard_.access().merges ? WholeManifestChunks(manifest(), shard_.options()) : SIZE_MAX);
+                      WholeManifestChunks(manifest(), shard_.options()));
   // The copy replaces earlier ones, which are then deleted.
   CHRONIK_CHECK(copy.key.ends_with(archive::kTailSuffix) || archive::DecodeManifest(copy.bytes).ok())
       << copy.key << " could not be restored from";
@@ -411,7 +406,7 @@ void Archiver::Publish() {
 // Uploads do not depend on the receipt, so a failure only waits for the next manifest or sweep. The listing comes first
 // because a bucket may refuse to overwrite an object.
 void Archiver::EnsureReceipt() {
-  if (replica_.store().cluster_version() < metadata::kFullBackupVersion || std::exchange(has_receipt_, true)) return;
+  if (std::exchange(has_receipt_, true)) return;
   const std::string key = archive::ReceiptKey(shard_.cluster_id(), group_);
   const auto found = std::make_shared<bool>(false);
   auto store = [this, key, found](const Status& listed) {

@@ -33,8 +33,7 @@ WallTime DeletedRecordsExpiredUntil(const PartitionContext& partition, const Par
 }
 
 bool KeepsDeletedRecords(const PartitionContext& partition, const PartitionArchive& archive) {
-  return archive.enabled() && DeletedRecordsLifetime(partition, archive.shard()->options()) > Duration(0) &&
-         partition.replica.store().cluster_version() >= metadata::kFullBackupVersion;
+  return archive.enabled() && DeletedRecordsLifetime(partition, archive.shard()->options()) > Duration(0);
 }
 
 bool AwaitsBackup(const PartitionContext& partition, const PartitionArchive& archive) {

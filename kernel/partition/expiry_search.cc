@@ -169,7 +169,7 @@ void ExpirySearch::FindBySize() {
   if (const auto remote = archive_.RemoteChunks(due()); !remote.empty()) {
     archive::LocalLog local = archive_.local_log();
     local.bytes = RecordBytes(local.first_index, 0);
-    const bool doubtful = context_.state.shares().used() && replica_.store().cluster_version() >= metadata::kGapVersion;
+    const bool doubtful = context_.state.shares().used();
     by_size_ = doubtful ? archive::RetainedStart(WithoutUnmeasured(remote), local, bytes)
                         : archive::RetainedStart(remote, local, bytes);
   }

@@ -18,7 +18,7 @@ Result<link::LocalLog> DescribeLinked(const PartitionContext& partition);
 // Changes nothing in a batch but its leader epoch. After an error, a prefix of the entries may still be committed.
 void AppendLinked(PartitionContext& partition, std::vector<link::Entry> entries, Callback<Status> done);
 
-// Aborts the open transactions and seals the log, if the topic's phase calls for that. A cut needs cluster version 4.
+// Aborts the open transactions and seals the log, if the topic's phase calls for that.
 void SealIfDue(PartitionContext& partition, Callback<Status> done, bool stores_cut);
 // Likewise, in any phase. DescribeLinked must just have succeeded.
 void Seal(PartitionContext& partition, Callback<Status> done, bool stores_cut = false);

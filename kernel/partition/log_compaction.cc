@@ -40,9 +40,7 @@ LogCompaction::LogCompaction(PartitionContext& context, const PartitionArchive& 
       internal_(metadata::IsInternalTopic(context.topic)) {}
 
 // Coordinators act on markers, and cut their logs themselves (decision 14).
-bool LogCompaction::FormsGaps() const {
-  return !internal_ && replica_.store().has_gaps() && replica_.store().cluster_version() >= metadata::kGapVersion;
-}
+bool LogCompaction::FormsGaps() const { return !internal_ && replica_.store().has_gaps(); }
 
 // A crash may undo the rewrites of other stores, so their progress is not kept.
 Bytes LogCompaction::EncodeProgress() const { return progress_.cleared ? progress_.Encode() : Bytes(); }
@@ -142,7 +140,7 @@ bool LogCompaction::TombstonesCanGo(WallTime now) {
   return false;
 }
 
-// Likewise. Also true if the last pass came before the cluster version allowed gaps, and has to be repeated.
+// Likewise. Also true if the last pass formed no gaps, as before cluster version 4, and has to be repeated.
 bool LogCompaction::LeftoversCanGo() {
   if (!FormsGaps() || !progress_.HasLeftoversToMerge(replica_.log_bytes(), producers_.committed_producers()))
     return false;

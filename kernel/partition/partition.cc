@@ -98,10 +98,8 @@ void Partition::OnSnapshotInstalled(uint64_t bytes, Duration took) {
 }
 
 Bytes Partition::EncodeCheckpoint() const {
-  const auto version = replica_.store().cluster_version();
-  Bytes checkpoint =
-      PrependRetentionState(context_.retention, context_.state.Encode(), version >= metadata::kSegmentsVersion);
-  if (version < metadata::kMissedRecordsVersion) return checkpoint;
+  Bytes checkpoint = PrependRetentionState(context_.retention, context_.state.Encode());
+  if (replica_.store().cluster_version() < metadata::kMissedRecordsVersion) return checkpoint;
   return PrependHiddenOffsets(context_.retention.hidden, std::move(checkpoint));
 }
 

@@ -166,12 +166,11 @@ std::span<const archive::Chunk> PartitionArchive::RemoteChunks(Offset from) cons
 LogIndex PartitionArchive::last_compactable() const { return enabled() ? manifest_.end.index : LogIndex(UINT64_MAX); }
 bool PartitionArchive::holds_compaction() const { return archiver_ && archiver_->rewriting(); }
 
-// Verified chunks would serve a later tier as they are. So they hold tombstones also where no mark can be set: below
-// cluster version 3, and without a sink.
+// Verified chunks would serve a later tier as they are. So they hold tombstones also without a sink, where no mark
+// can be set.
 bool PartitionArchive::holds_tombstones() const {
   const bool unmarked = !manifest_.chunks.empty() && !manifest_.chunks.back().compactable;
-  const bool marks = enabled() && shard_->access().marks_compactable;
-  return has_tier() || (unmarked && (marks || std::ranges::any_of(manifest_.chunks, &archive::Chunk::verified)));
+  return has_tier() || (unmarked && (enabled() || std::ranges::any_of(manifest_.chunks, &archive::Chunk::verified)));
 }
 
 bool PartitionArchive::CanStandInForLog() const {
@@ -231,11 +230,10 @@ void PartitionArchive::FinishRead(uint64_t id, Result<Block> block) {
 }
 
 // A compacted partition is served by its leader alone. Old values from the archive, followed by a log that has lost
-// their tombstones, would bring deleted keys back. Below cluster version 3 any partition may have been compacted.
+// their tombstones, would bring deleted keys back.
 std::optional<replica::ArchivedEntries> PartitionArchive::FindArchived(LogIndex index) {
   const archive::Chunk* const chunk = manifest_.FindByIndex(index);
-  if (chunk == nullptr || !archiver_ || context_.settings.compact || manifest_.HasCompactableFrom(index) ||
-      !shard_->access().marks_compactable)
+  if (chunk == nullptr || !archiver_ || context_.settings.compact || manifest_.HasCompactableFrom(index))
     return std::nullopt;
   archiver_->OnBootstrap();
   WireWriter location;

@@ -45,7 +45,7 @@ struct PartitionContext {
   uint64_t client_bytes = 0;  // written and read at this leader since the balancer's last sample
   uint64_t produced_bytes = 0;
   uint64_t fetched_bytes = 0;
-  Instant frozen_until = Instant::min();   // instead of a kFreeze entry, before cluster version 5
+  Instant frozen_until = Instant::min();   // it takes no records while its last nodes stop
   std::optional<LogLoss> found_loss = {};  // at an election of this replica; the state may not have it
   PartitionSeries elections{metrics.elections(), topic, ref.partition};
   PartitionSeries snapshots{metrics.snapshots(), topic, ref.partition};  // taken or installed

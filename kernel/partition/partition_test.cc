@@ -124,7 +124,7 @@ TEST_F(PartitionTest, DeletedRecordsLeaveEveryLogAndAreNotFoundByTime) {
   for (const int64_t timestamp : {90, 10, 30, 20}) Produce(static_cast<int32_t>(acknowledged_.size()), timestamp);
   EXPECT_EQ(OffsetAt(15), 0);
   EXPECT_EQ(OffsetAt(model::kMaxTimestamp), 0);
-  first().retention().DeleteRecords(Offset(1), Duration(0), [](const model::DeleteRecordsOutcome&) {});
+  first().retention().DeleteRecords(Offset(1), [](const model::DeleteRecordsOutcome&) {});
   Tick(20);
   EXPECT_EQ(OffsetAt(15), 2);
   EXPECT_EQ(OffsetAt(model::kMaxTimestamp), 2);

@@ -22,11 +22,8 @@ namespace {
 
 // A truncation may have to wait for another one, or for a follower.
 constexpr std::chrono::seconds kLocalRetentionRetry{1};
-constexpr std::chrono::milliseconds kMarkerCheck{20};
 // A log store has its own minimum, as the shipped ones have in erase_delay. This spares one that has none.
 constexpr uint64_t kEraseMs = 60'000;
-// Older nodes would report a last stable offset below the log start.
-constexpr metadata::ClusterVersion kDeletesOpenTransactionsVersion = 5;
 
 // Whether the log has only applied entries before this one, and no record from `start` on. A store has returned it.
 bool PrecededByDeleted(const replica::Replica& replica, const raft::EntryMeta& entry, Offset start) {
@@ -36,17 +33,7 @@ bool PrecededByDeleted(const replica::Replica& replica, const raft::EntryMeta& e
 
 }  // namespace
 
-void Retention::DeleteRecords(Offset before, Duration patience, Callback<model::DeleteRecordsOutcome> done) {
-  const bool waits = replica_.store().cluster_version() < kDeletesOpenTransactionsVersion;
-  Delete({before, waits ? std::optional(context_.executor.Now() + patience) : std::nullopt, std::move(done)});
-}
-
-void Retention::DeleteDecided(Offset before, Callback<model::DeleteRecordsOutcome> done) {
-  Delete({before, context_.executor.Now(), std::move(done)});
-}
-
-void Retention::Delete(Deletion deletion) {
-  auto& [before, deadline, done] = deletion;
+void Retention::Delete(Offset before, bool spares_open, Callback<model::DeleteRecordsOutcome> done) {
   if (const Status writable = replica_.writable(); !writable.ok())
     return done(
         {writable.error().code == ErrorCode::kNotLeader ? replicas_.WhyNotServing() : writable.error(), Offset(-1)});
@@ -59,8 +46,7 @@ void Retention::Delete(Deletion deletion) {
                  Offset(-1)});
   }
   std::optional<Error> incomplete;
-  if (const Offset stable = context_.last_stable_offset(); deadline && stable < before) {
-    if (context_.executor.Now() < *deadline) return AwaitMarkers(std::move(deletion));
+  if (const Offset stable = context_.last_stable_offset(); spares_open && stable < before) {
     incomplete = Error{ErrorCode::kTimedOut, "a transaction is open at offset " + std::to_string(stable.value)};
     before = stable;
   }
@@ -71,21 +57,7 @@ void Retention::Delete(Deletion deletion) {
   });
 }
 
-// A coordinator acknowledges a commit before it writes the markers.
-void Retention::AwaitMarkers(Deletion deletion) {
-  deletions_.push_back(std::move(deletion));
-  if (marker_timer_.pending()) return;
-  marker_timer_.Start(kMarkerCheck, [this] {
-    for (Deletion& each : std::exchange(deletions_, {})) Delete(std::move(each));
-  });
-}
-
-void Retention::Close() {
-  local_retention_timer_.Cancel();
-  marker_timer_.Cancel();
-  for (Deletion& each : std::exchange(deletions_, {}))
-    each.done({Error{ErrorCode::kNotLeader, "this partition is closing"}, Offset(-1)});
-}
+void Retention::Close() { local_retention_timer_.Cancel(); }
 
 // No replica could apply a start beyond the log's end. The offset may come from entries that a store or a sink
 // returned.
@@ -103,10 +75,8 @@ void Retention::MoveLogStart(Offset to, log::DoneCallback done) {
   if (!proposed.ok()) (*shared)(proposed.error());
 }
 
-// A checkpoint with segments may arrive before this node has learnt of the cluster version, and they must stay whole.
 void Retention::OnApplied(const log::Entry& entry) {
-  Segments& segments = context_.retention.segments;
-  if (KeepsState() || !segments.empty()) segments.Add(entry, context_.settings);
+  context_.retention.segments.Add(entry, context_.settings);
   if (entry.meta.is_gap() && ForgottenIn(entry) != records::kNoProducerId)
     context_.retention.forgotten_before = entry.meta.next_offset();
   if (HasRecords(entry) && !metadata::IsInternalTopic(context_.topic)) {
@@ -143,7 +113,7 @@ Offset Retention::ReleasedToTier() const {
 }
 
 void Retention::NoteTierEnd() {
-  if (!context_.settings.tiered || !KeepsState()) return;
+  if (!context_.settings.tiered) return;
   RetentionState& state = context_.retention;
   const Offset released = ReleasedToTier();
   state.tier_end = std::max(state.tier_end, state.segments.RoundDown(released).value_or(released));

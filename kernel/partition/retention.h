@@ -6,8 +6,7 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
-#include <vector>
+#include <utility>
 
 #include "kernel/partition/expiry_search.h"
 #include "kernel/partition/partition_archive.h"
@@ -26,15 +25,17 @@ class Retention {
         archive_(archive),
         producer_share_(producers),
         expiry_(context, archive),
-        local_retention_timer_(context.executor),
-        marker_timer_(context.executor) {}
+        local_retention_timer_(context.executor) {}
 
   // Answers once a majority has decided it, or with what is known of it when leadership is lost. Like Kafka, it also
-  // deletes the records of open transactions. Before cluster version 5 it waits `patience` for them to end instead, and
-  // then does as DeleteDecided does.
-  void DeleteRecords(Offset before, Duration patience, Callback<model::DeleteRecordsOutcome> done);
+  // deletes the records of open transactions.
+  void DeleteRecords(Offset before, Callback<model::DeleteRecordsOutcome> done) {
+    Delete(before, false, std::move(done));
+  }
   // If a transaction is open before that offset, it deletes up to the transaction and fails with kTimedOut.
-  void DeleteDecided(Offset before, Callback<model::DeleteRecordsOutcome> done);
+  void DeleteDecided(Offset before, Callback<model::DeleteRecordsOutcome> done) {
+    Delete(before, true, std::move(done));
+  }
   // Called every so often: drops the segments that are older or more than is to be retained, if this replica leads. On
   // a disk that is almost full it drops single batches too.
   void Retain(bool disk_almost_full);
@@ -57,16 +58,8 @@ class Retention {
   void Close();
 
  private:
-  struct Deletion {
-    Offset before;
-    std::optional<Instant> deadline;  // for open transactions; empty if their records go too
-    Callback<model::DeleteRecordsOutcome> done;
-  };
-
-  void Delete(Deletion deletion);
-  void AwaitMarkers(Deletion deletion);
+  void Delete(Offset before, bool spares_open, Callback<model::DeleteRecordsOutcome> done);
   void MoveLogStart(Offset to, log::DoneCallback done);
-  bool KeepsState() const { return replica_.store().cluster_version() >= metadata::kSegmentsVersion; }
   int64_t NowMs() const { return context_.AgreedNow().time_since_epoch().count(); }
   Offset ReleasedToTier() const;
   void NoteTierEnd();
@@ -84,8 +77,6 @@ class Retention {
   Offset cut_off_{0};  // the log begins as late as this allows
   bool cutting_off_ = false;
   Timer local_retention_timer_;
-  std::vector<Deletion> deletions_;  // that wait for markers
-  Timer marker_timer_;
 };
 
 }  // namespace chronik::partition

@@ -14,8 +14,8 @@ constexpr uint8_t kVersionWithHiddenOffsets = 8;  // partition_state.cc has 6 an
 
 }  // namespace
 
-Bytes PrependRetentionState(const RetentionState& retention, Bytes checkpoint, bool all_can_read) {
-  const bool has_gap = all_can_read && retention.forgotten_before != Offset(0);
+Bytes PrependRetentionState(const RetentionState& retention, Bytes checkpoint) {
+  const bool has_gap = retention.forgotten_before != Offset(0);
   if (retention.segments.empty() && retention.tier_end == Offset(0) && !has_gap) return checkpoint;
   WireWriter out;
   out.Put(kVersionWithRetention);

@@ -10,7 +10,6 @@
 
 namespace chronik::partition {
 
-// The first two fields stay empty before cluster version 5.
 struct RetentionState {
   Segments segments;
   // Local retention has released the segments before it to the tier, so remote.log.delete.on.disable may delete them.
@@ -24,8 +23,7 @@ struct RetentionState {
 
 // A partition's checkpoint is that of its PartitionState. Unless `retention` is empty, version:u8 = 5, tier_end:varint,
 // an unused u8, forgotten_before:varint and the segments come before it.
-// `forgotten_before` alone is stored only if `all_can_read` that format.
-Bytes PrependRetentionState(const RetentionState& retention, Bytes checkpoint, bool all_can_read = true);
+Bytes PrependRetentionState(const RetentionState& retention, Bytes checkpoint);
 // From cluster version 6 on, version:u8 = 8 and the hidden offsets come before all that, if there are any.
 Bytes PrependHiddenOffsets(const records::HiddenOffsets& hidden, Bytes checkpoint);
 // Leaves the PartitionState in `checkpoint`. kCorrupt.

@@ -138,7 +138,6 @@ TEST_F(SegmentsTest, ACheckpointKeepsThem) {
   EXPECT_EQ(taken->segments, segments_);
   EXPECT_EQ(taken->tier_end, Offset(7));
   EXPECT_EQ(taken->forgotten_before, Offset(6));
-  EXPECT_EQ(PrependRetentionState({{}, Offset(0), Offset(6)}, state, false).text(), state.text());
   EXPECT_EQ(AsText(rest), state.text());
   EXPECT_TRUE(TakeRetentionState(rest)->segments.empty());
   for (size_t size = 1; size < checkpoint.size() - state.size(); ++size) {

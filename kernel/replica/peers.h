@@ -61,7 +61,7 @@ struct CompactionStatus {
   LogIndex compacted;  // no record before this entry is superseded by another one before it
   LogIndex wanted;     // of the receiver, which responds with its own status; 0 in that response
   uint32_t configuration_crc = 0;
-  LogIndex settled = {};  // see partition/gap_planner.h; 0 below cluster version 4
+  LogIndex settled = {};  // see partition/gap_planner.h
 };
 
 // Likewise for state machines: a leader that misses a chunk asks whether the other replicas find it in their sinks.

@@ -38,7 +38,7 @@ struct CatalogEntry {
   // The generation of the Raft member that each log belongs to. The default store lists none, and has all other logs.
   std::map<GroupId, uint32_t> logs = {};
   std::set<GroupId> pins = {};       // the replicas that an operator wants here
-  std::set<GroupId> set_aside = {};  // logs that are neither opened nor deleted; from cluster version 4 on
+  std::set<GroupId> set_aside = {};  // logs that are neither opened nor deleted
   friend bool operator==(const CatalogEntry&, const CatalogEntry&) = default;
 };
 using Catalog = std::map<std::string, CatalogEntry>;  // by the store's name; no two entries list the same log

@@ -30,10 +30,9 @@ Replacement PlanReplacement(const ReplacedStore& store) {
     if (log.assigned && !log.expendable) emptied.push_back(log.name);
     if (!log.present || (!old && !foreign)) continue;
     const bool unique = (foreign || store.ahead) && !log.expendable && !CHRONIK_MUTANT(stale_catalog_is_proof);
-    const bool stays = unique && store.can_set_aside;
     if (unique || foreign)
-      (stays ? set_aside : deleted).push_back(foreign ? "group " + std::to_string(log.group.value) : log.name);
-    (stays ? plan.set_aside : plan.deleted).push_back(log.group);
+      (unique ? set_aside : deleted).push_back(foreign ? "group " + std::to_string(log.group.value) : log.name);
+    (unique ? plan.set_aside : plan.deleted).push_back(log.group);
   }
   const auto say = [&plan](const char* verb, const std::vector<std::string>& names, const char* what,
                            const char* fate) {

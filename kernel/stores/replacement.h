@@ -20,7 +20,6 @@ struct ReplacedStore {
 
   model::StoreState state = model::StoreState::kEmpty;
   bool ahead = false;  // of the catalog, which then cannot tell which logs are left over from moves
-  bool can_set_aside = false;
   std::vector<Log> logs = {};
 };
 

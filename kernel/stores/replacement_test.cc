@@ -15,7 +15,7 @@ TEST(ReplacementTest, EveryLogThatMayBeTheOnlyOneIsNamedAndNotDeleted) {
       SCOPED_TRACE(NameOf(state) + std::to_string(bits));
       const ReplacedStore::Log log{GroupId(7), "group 7", (bits & 1U) != 0, (bits & 2U) != 0, (bits & 4U) != 0};
       const bool ahead = (bits & 8U) != 0;
-      const Replacement plan = PlanReplacement({state, ahead, true, {log}});
+      const Replacement plan = PlanReplacement({state, ahead, {log}});
       const bool only = !log.expendable && (log.assigned || (log.present && state == kOld && ahead));
       EXPECT_EQ(plan.loss.find("group 7") != std::string::npos, only || (state == kForeign && log.present));
       const bool stays = log.present && (state == kForeign ? !log.expendable : only && state == kOld);

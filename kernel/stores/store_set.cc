@@ -12,6 +12,8 @@ namespace {
 
 using enum model::StoreState;
 
+static_assert(log::LogStore::kOldestClusterVersion == metadata::kOldestClusterVersion);
+
 constexpr uint64_t kTermsAfterOldLog = 1 << 16;  // see archive::kTermsBetweenBranches
 
 bool IsRunning(model::StoreState state) { return model::IsReadable(state) || state == kHung; }
@@ -49,7 +51,6 @@ StoreSet::StoreSet(std::vector<StoreOptions> stores, std::vector<Executor*> shar
     member.record = std::make_unique<Record>(*member.store, [this, i] {
       return i == kDefaultStore ? EncodeCatalog(catalog_) : EncodeLabel(members_[i].label);
     });
-    if (i != kDefaultStore) member.detail = "it is used from cluster version 3 on";
   }
   members_.front().state = kOnline;
   default_store_ = members_.front().store.get();
@@ -64,11 +65,6 @@ void StoreSet::Start(const std::vector<GroupId>& stored, Hooks hooks) {
   if (plain_) return;
   members_.front().logs = {stored.begin(), stored.end()};
   Measure(kDefaultStore);
-  if (has_catalog) Enable(metadata::kStoresVersion);  // a forced recovery may have taken the metadata back
-}
-
-void StoreSet::Enable(uint32_t cluster_version) {
-  if (plain_ || std::exchange(cluster_version_, cluster_version) != 0) return;
   for (size_t i = 1; i < members_.size(); ++i)
     SetState(i, kStarting, "it is recovering its logs, or its disk does not answer");
   members_.front().record->Open([this](const Result<Bytes>& stored) { OnCatalog(stored); });
@@ -77,8 +73,7 @@ void StoreSet::Enable(uint32_t cluster_version) {
 void StoreSet::ShareClusterVersion() {
   const uint32_t version = default_store_->log().cluster_version();
   for (const Member& member : members_) {
-    if (!stopped_ && member.store &&
-        version > std::max<uint32_t>(member.store->log().cluster_version(), metadata::kStoresVersion))
+    if (!stopped_ && member.store && version > member.store->log().cluster_version())
       member.store->SetClusterVersion(version);
   }
 }
@@ -90,8 +85,7 @@ void StoreSet::OnCatalog(const Result<Bytes>& stored) {
     return hooks_.on_fatal({catalog.error().code, "the catalog of the stores: " + catalog.error().message});
   catalog_ = *std::move(catalog);
   for (size_t i = 1; i < members_.size(); ++i)
-    members_[i].store->Start(std::max<uint32_t>(default_store_->log().cluster_version(), metadata::kStoresVersion),
-                             KnownLabel(catalog_, members_[i].name),
+    members_[i].store->Start(default_store_->log().cluster_version(), KnownLabel(catalog_, members_[i].name),
                              [this, i](const auto& groups) { OnStarted(i, groups); });
   std::erase_if(catalog_, [this](const auto& known) {
     return known.second.logs.empty() && known.second.set_aside.empty() &&
@@ -390,7 +384,7 @@ const StoreSet::Member* StoreSet::FindUnclaimedStore(const std::string& storage_
 }
 
 bool StoreSet::MustWait(GroupId group, const Need& need) const {
-  if (!loaded_) return cluster_version_ != 0;
+  if (!loaded_) return loading();
   const size_t home = HomeOf(group);
   const bool is_new = home == kDefaultStore && !members_.front().logs.contains(group);
   if (is_new && AwaitsStore(need.storage_class)) return true;

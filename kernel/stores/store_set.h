@@ -62,10 +62,8 @@ class StoreSet {
   // The first store is the default one.
   StoreSet(std::vector<StoreOptions> stores, std::vector<Executor*> shards, uint32_t high_percent);
 
-  // Before the first replica is assigned. `stored` lists the groups of the default store.
+  // Starts the other stores, before the first replica is assigned. `stored` lists the groups of the default store.
   void Start(const std::vector<GroupId>& stored, Hooks hooks);
-  // Starts the other stores, once the cluster version allows them.
-  void Enable(uint32_t cluster_version);
   // The node has stored its cluster version, and told the default store. The others follow that one.
   void ShareClusterVersion();
   void Tick();  // every second
@@ -80,7 +78,7 @@ class StoreSet {
   // Names the copy in `to` as the log. It fails only at a stop, with an unknown outcome.
   void Switch(ShardId shard, GroupId group, uint32_t generation, size_t to, Callback<Status> done);
 
-  bool loading() const { return cluster_version_ != 0 && !loaded_; }
+  bool loading() const { return !plain_ && !loaded_; }
   bool loaded() const { return loaded_; }
   const std::deque<Member>& members() const { return members_; }
   const Catalog& catalog() const { return catalog_; }
@@ -146,7 +144,6 @@ class StoreSet {
   Hooks hooks_;
   Catalog catalog_;
   std::map<GroupId, Reservation> reservations_;
-  uint32_t cluster_version_ = 0;  // 0: not enabled
   bool plain_ = true;
   bool loaded_ = false;
   bool stopped_ = false;

@@ -52,16 +52,11 @@ archive::LeaseMark LeaseKeeper::Own() const {
 }
 
 void LeaseKeeper::Wake() {
-  const metadata::MetadataImage& image = *metadata_.image();
-  if (image.cluster_version() < metadata::kArchiveVersion) return;
   if (!access_) Check();
   const archive::Access access{watch_.MayUpload(Own()), watch_.MayDelete(Own()),
-                               image.cluster_version() >= metadata::kArchiveLeaseVersion, image.archive_lease().floor,
-                               image.cluster_version() >= metadata::kAgedArchiveVersion};
+                               metadata_.image()->archive_lease().floor};
   if (std::exchange(access_, access) != access) on_access_(access);
 }
-
-bool LeaseKeeper::HasPages() const { return metadata_.image()->cluster_version() >= metadata::kAgedArchiveVersion; }
 
 // Renewals would use up the space that a full disk has reserved for the commands that free it. Without producers no
 // replica notices a full disk, so its free space counts too.
@@ -74,8 +69,7 @@ bool LeaseKeeper::HasRoom() const {
 
 // A cluster that is behind the marker renews on a full disk too, because only uploads can free that.
 bool LeaseKeeper::ShouldRenew(archive::LeaseMark found) const {
-  return metadata_.image()->cluster_version() >= metadata::kArchiveLeaseVersion && watch_.MayRenew(Own()) &&
-         (metadata_.leads() || watch_.IsOverdue(found, context_.executor.WallNow())) &&
+  return watch_.MayRenew(Own()) && (metadata_.leads() || watch_.IsOverdue(found, context_.executor.WallNow())) &&
          (HasRoom() || !watch_.MayUpload(Own()));
 }
 
@@ -90,8 +84,6 @@ void LeaseKeeper::Check() {
     if (listing.ok()) RememberMarker(listing->epoch);
     Wake();
     if (!listing.ok() || !ShouldRenew(*listing)) return EndCheck(StatusOf(listing));
-    if (markers_.crowded() && !HasPages())
-      return markers_.RemoveOld([this](const Status& removed) { EndCheck(removed); });
     // A renewal that an election has interrupted says nothing about the archive.
     MarkAndRenew(*listing, {}, [this, term](const Status& renewed) {
       const bool led_throughout = metadata_.leads() && Own().term == term;
@@ -158,8 +150,7 @@ void LeaseKeeper::Renew(archive::LeaseMark found, metadata::TermFloor floor, Cal
   };
   auto store = [this, mark, floor, finish = std::move(finish)](const Result<metadata::Effect>& committed) mutable {
     if (!committed.ok()) return finish(committed.error());
-    const LeaseMarkers::Place paged = floor == metadata::TermFloor{} ? kPage : kPageAndRoot;
-    markers_.Write(mark, HasPages() ? paged : kAsBefore, std::move(finish));
+    markers_.Write(mark, floor == metadata::TermFloor{} ? kPage : kPageAndRoot, std::move(finish));
   };
   metadata_.Propose(metadata::RenewArchiveLease{mark.epoch, floor}, kRenewalTimeout, Guard(std::move(store)));
 }

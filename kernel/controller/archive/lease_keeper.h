@@ -22,7 +22,7 @@ namespace chronik::controller {
 
 class LeaseKeeper final : public Cancellable {
  public:
-  // The node must have a sink. `on_access` first runs when the cluster version allows the archive.
+  // The node must have a sink. `on_access` first runs in the first Wake.
   LeaseKeeper(Context& context, NodeIdentity& identity, MetadataClient& metadata, const StatusExchange& statuses,
               Callback<const archive::Access&> on_access);
 
@@ -35,7 +35,6 @@ class LeaseKeeper final : public Cancellable {
 
  private:
   archive::LeaseMark Own() const;
-  bool HasPages() const;
   bool HasRoom() const;
   bool ShouldRenew(archive::LeaseMark found) const;
   void Check();

@@ -97,13 +97,4 @@ void LeaseMarkers::StoreInTurn(std::vector<std::string> keys, Callback<Status> d
                 });
 }
 
-bool LeaseMarkers::crowded() const {
-  constexpr size_t kMarkersMax = 500;
-  return page_ == 0 && root_.keys.size() > kMarkersMax;
-}
-
-void LeaseMarkers::RemoveOld(Callback<Status> done) {
-  client_.Remove({root_.keys.begin(), root_.keys.end() - 1}, std::move(done));
-}
-
 }  // namespace chronik::controller

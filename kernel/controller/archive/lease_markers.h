@@ -6,7 +6,8 @@
 // full and never used again. The root names the current page, and is listed only if that page has stopped growing.
 // The page follows from the sink alone, so all copies of a cluster meet in the same one.
 //
-// Below cluster version 4 the markers lie in the root. It still gets one for each page, for backups from that time.
+// An archive from before cluster version 4 has its markers in the root. That gets one for each page, for backups from
+// that time.
 #pragma once
 
 #include <cstdint>
@@ -38,9 +39,6 @@ class LeaseMarkers {
   void Write(archive::LeaseMark mark, Place place, Callback<Status> done);
 
   bool empty() const { return root_.keys.empty() && current_.keys.empty(); }
-  // Without pages, further markers would make the listings too long in a sink that refuses deletions.
-  bool crowded() const;
-  void RemoveOld(Callback<Status> done);
 
  private:
   void ReadRoot(Callback<Status> done);

@@ -46,5 +46,30 @@ TEST(LeaseMarkers, APageThatIsHalfRemovedHidesNoNewerMarker) {
   EXPECT_EQ(found, 40U);
 }
 
+TEST(LeaseMarkers, AnArchiveWithoutPagesIsReadAndGetsOne) {
+  const std::string cluster = "utCKjnUZKjDyNBzhhbn7QA";
+  const auto marker = [&](uint64_t epoch) { return archive::LeaseKey(cluster, Term(1), epoch); };
+  TestSink::Bucket bucket;
+  for (const uint64_t epoch : {10, 20}) bucket[marker(epoch)] = Bytes::Copy(marker(epoch));
+  TestThreads threads;
+  TestThreads::Thread& thread = threads.Add();
+  TestSink sink(
+      bucket, [&](Duration delay, Task task) { thread.Schedule(delay, std::move(task)); },
+      [](TestSink::Call, const std::string&) { return TestSink::Fate{}; });
+  host::MetricsRegistry metrics;
+  sink::ArchiveMonitor monitor(metrics);
+  const auto client = std::make_shared<sink::SinkClient>(thread, threads.Add(), sink, monitor);
+  LeaseMarkers markers(*client, 2);
+  uint64_t found = 0;
+  markers.Read(cluster, [&](const Result<archive::LeaseMark>& newest) { found = newest.ok() ? newest->epoch : 0; });
+  threads.Advance(std::chrono::seconds(1));
+  EXPECT_EQ(found, 20U);
+
+  markers.Write({Term(1), 30}, LeaseMarkers::Place::kPage, [](const Status& stored) { EXPECT_TRUE(stored.ok()); });
+  threads.Advance(std::chrono::seconds(1));
+  EXPECT_EQ(bucket.size(), 2U);
+  EXPECT_TRUE(bucket.contains(marker(30)) && bucket.contains(archive::LeasePageKey(cluster, 1)));
+}
+
 }  // namespace
 }  // namespace chronik::controller

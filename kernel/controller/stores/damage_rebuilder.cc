@@ -21,8 +21,7 @@ void DamageRebuilder::Tick(const std::set<GroupId>& damaged) {
   std::erase_if(damages_, [&](const auto& known) {
     return !damaged.contains(known.first) || MemberIn(known.first) != known.second.member;
   });
-  const metadata::ClusterVersion version = context_.state().image->cluster_version();
-  if (damaged.empty() || checking_ || !metadata::CheckVersion(metadata::RenewReplicas{}, version).ok()) return;
+  if (damaged.empty() || checking_) return;
   const Instant now = context_.executor.Now();
   std::vector<GroupId> due;
   for (const GroupId group : damaged) {

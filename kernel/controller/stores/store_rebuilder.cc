@@ -142,8 +142,7 @@ stores::ReplacedStore StoreRebuilder::Describe(size_t store, const std::set<Grou
   const LostReplicas replicas = ReplicasOf(store);
   std::set<GroupId> groups = member.logs;
   for (const auto& [group, lost] : replicas) groups.insert(group);
-  stores::ReplacedStore described{member.state, stores::IsAhead(member.label, entry.label),
-                                  image.cluster_version() >= metadata::kGapVersion};
+  stores::ReplacedStore described{member.state, stores::IsAhead(member.label, entry.label)};
   for (const GroupId group : groups) {
     if (member.state == model::StoreState::kOld && entry.set_aside.contains(group)) continue;
     described.logs.push_back({group, NameOfLog(image, group), replicas.contains(group), member.logs.contains(group),

@@ -49,9 +49,6 @@ void StoreService::Stop() {
 }
 
 void StoreService::OnImage() {
-  const metadata::ClusterVersion version = metadata_.image()->cluster_version();
-  if (version < metadata::kStoresVersion) return;
-  context_.stores.Enable(version);
   std::erase_if(early_pins_, [this](const auto& pin) {
     const auto partition = FindPartition(context_, pin.first.first, pin.first.second);
     if (partition.ok()) context_.stores.Pin((*partition)->group, pin.second, [](const Status&) {});
@@ -86,8 +83,7 @@ void StoreService::OnState(const stores::StoreSet::Member& member) {
 
 bool StoreService::NeedsRegistration() const {
   const metadata::Broker* const self = metadata_.image()->FindBroker(context_.self());
-  return self != nullptr && metadata_.image()->cluster_version() >= metadata::kStoresVersion &&
-         self->storage_classes != ClassesOf(context_.stores.Candidates());
+  return self != nullptr && self->storage_classes != ClassesOf(context_.stores.Candidates());
 }
 
 void StoreService::Register() {
@@ -207,8 +203,6 @@ Result<size_t> StoreService::Find(const std::string& name) const {
   const auto found = std::ranges::find(members, name, &stores::StoreSet::Member::name);
   if (found == members.end()) return Error{ErrorCode::kNotFound, "this broker has no store '" + name + "'"};
   if (context_.stores.plain()) return Error{ErrorCode::kPolicyViolation, "this broker has no other store"};
-  CHRONIK_RETURN_IF_ERROR(
-      metadata::RequireVersion(metadata_.image()->cluster_version(), metadata::kStoresVersion, "[[stores]]"));
   if (!context_.stores.loaded()) return ShuttingDown();
   return static_cast<size_t>(found - members.begin());
 }

@@ -30,7 +30,7 @@ class StoreService final : public ReplicaUpkeep {
   void Start(const std::vector<GroupId>& stored_groups);
   void OnImage();
   void Stop();
-  // Whether the metadata lacks this node's storage classes, and can take them.
+  // Whether the metadata lacks this node's storage classes.
   bool NeedsRegistration() const;
 
   ReplicaIntake& intake() { return intake_; }

@@ -5,8 +5,7 @@
 // kept  := before:i64, since:i64, release:i64
 // cut   := stable:i64, end:i64, last_batch:u32
 // missed := offsets:i64, before:i64, release:i64
-// The version is 3 with `missed`, which needs cluster version 6; 2 with another of these parts, which needs cluster
-// version 4; and otherwise 1.
+// The version is 3 with `missed`, which needs cluster version 6; 2 with another of these parts; and otherwise 1.
 #pragma once
 
 #include <optional>

@@ -17,7 +17,6 @@ enum EntryType : uint8_t {
   kChangeEntry = 5
 };
 
-constexpr metadata::ClusterVersion kManyGroupsVersion = 5;
 constexpr size_t kFirstGroupsMax = 100;  // for kStartEntry
 
 Bytes NamingEntry(uint8_t type, const std::string& group, uint64_t epoch, std::string_view progress) {
@@ -40,14 +39,8 @@ bool ReadSnapshot(ProgressTable::Row& row) {
 
 }  // namespace
 
-size_t GroupsPerPartitionMax(metadata::ClusterVersion version) {
-  return version < kManyGroupsVersion ? kFirstGroupsMax : kGroupsPerPartitionMax;
-}
-
-Bytes ProgressTable::StartEntry(const std::string& group, uint64_t epoch, const Progress& progress,
-                                metadata::ClusterVersion version) {
-  return NamingEntry(version < kManyGroupsVersion ? kStartEntry : kLaterStartEntry, group, epoch,
-                     EncodeProgress(progress));
+Bytes ProgressTable::StartEntry(const std::string& group, uint64_t epoch, const Progress& progress) {
+  return NamingEntry(kLaterStartEntry, group, epoch, EncodeProgress(progress));
 }
 
 Bytes ProgressTable::DeleteEntry(const std::string& group, uint64_t epoch) {

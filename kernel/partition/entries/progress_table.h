@@ -5,10 +5,10 @@
 // takes about ten bytes, and one that a reset has overtaken has no effect (decision 57). A large progress is updated
 // only now and then. Changes follow that update, and have no effect on any other.
 //
-//   entry := 1 name epoch:u64 progress        start
+//   entry := 1 name epoch:u64 progress        start, with a limit of 100 groups; only in old logs
 //          | 2 id:varint progress             update
 //          | 3 name epoch:u64                 delete
-//          | 4 name epoch:u64 progress        start, from cluster version 5 on, with the higher limit on the groups
+//          | 4 name epoch:u64 progress        start
 //          | 5 id:varint snapshot:varint change     from cluster version 6 on; see progress_change.h
 //   table := count:u32 (name epoch:u64 id:u64 size:u32 progress)*
 #pragma once
@@ -17,16 +17,12 @@
 #include <vector>
 
 #include "kernel/base/wire.h"
-#include "kernel/metadata/cluster_version.h"
 #include "kernel/partition/entries/progress.h"
 
 namespace chronik::share {
 
 inline constexpr size_t kGroupsPerPartitionMax = 1000;
 inline constexpr int64_t kLocksPerPartitionMax = 1'000'000;  // of all groups, so that a checkpoint stays below 16 MiB
-
-// 100 before cluster version 5.
-size_t GroupsPerPartitionMax(metadata::ClusterVersion version);
 
 class ProgressTable {
  public:
@@ -40,9 +36,8 @@ class ProgressTable {
     Progress progress() const { return *DecodeProgress(AsBytes(encoded)); }
   };
 
-  // A start has no effect unless its epoch is higher than the group's, nor beyond the limit of `version`.
-  static Bytes StartEntry(const std::string& group, uint64_t epoch, const Progress& progress,
-                          metadata::ClusterVersion version = metadata::kNewestClusterVersion);
+  // A start has no effect unless its epoch is higher than the group's, nor beyond kGroupsPerPartitionMax.
+  static Bytes StartEntry(const std::string& group, uint64_t epoch, const Progress& progress);
   static Bytes UpdateEntry(LogIndex id, const Progress& progress);
   static Bytes ChangeEntry(LogIndex id, const Progress& before, const Progress& after);
   static Bytes DeleteEntry(const std::string& group, uint64_t epoch);

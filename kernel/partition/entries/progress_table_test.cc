@@ -69,10 +69,15 @@ TEST_F(ProgressTableTest, AChangeBuildsOnlyOnItsSnapshot) {
 }
 
 TEST_F(ProgressTableTest, TheNumberOfGroupsIsLimited) {
-  for (const auto& [version, most] : {std::pair<metadata::ClusterVersion, size_t>(4, 100), {5, 1000}}) {
-    for (size_t i = 0; i <= most; ++i) Apply(ProgressTable::StartEntry(std::to_string(i), 1, {Offset(0)}, version));
+  // Type 1 is the start that cluster versions 3 and 4 have stored.
+  for (const auto& [type, most] : {std::pair<char, size_t>(1, 100), {4, 1000}}) {
+    for (size_t i = 0; i <= most; ++i) {
+      std::string entry(ProgressTable::StartEntry(std::to_string(i), 1, {Offset(0)}).text());
+      ASSERT_EQ(entry.front(), 4);
+      entry.front() = type;
+      Apply(Bytes::Copy(AsBytes(entry)));
+    }
     EXPECT_EQ(table.size(), most);
-    EXPECT_EQ(GroupsPerPartitionMax(version), most);
   }
 }
 
