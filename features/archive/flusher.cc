@@ -28,9 +28,6 @@ void Flusher::Flush(Callback<Result<std::vector<Unarchived>>> done) {
   controller_.metadata().ConfirmCurrent([this, done = std::move(done)](const Status& current) mutable {
     if (!current.ok()) return done(current.error());
     const metadata::ImagePtr image = context_.state().image;
-    const Status known =
-        metadata::RequireVersion(image->cluster_version(), metadata::kFullBackupVersion, "flushing the archive");
-    if (!known.ok()) return done(known.error());
     AskLeaders({Order::Kind::kFlush}, [image, done = std::move(done)](const Reports& reports) mutable {
       done(FindUnarchived(*image, reports));
     });

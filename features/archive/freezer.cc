@@ -16,10 +16,6 @@ Freezer::Freezer(controller::Controller& controller)
 
 void Freezer::Freeze(partition::Partition& replica, uint64_t attempt) {
   partition::PartitionContext& partition = replica.context();
-  if (attempt == 0) {
-    partition.frozen_until = partition.executor.Now() + kOrderLifetime;
-    return;
-  }
   if (!partition.replica.writable().ok()) return;
   Watch& watch = RenewWatch(replica);
   if (partition.state.frozen_for() >= attempt || std::exchange(watch.proposing, true)) return;

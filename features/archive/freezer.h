@@ -18,7 +18,7 @@ class Freezer {
  public:
   explicit Freezer(controller::Controller& controller);
 
-  // Only a leader writes the freeze into the log. Attempt 0 freezes any replica, in memory and for kOrderLifetime.
+  // Only a leader writes the freeze into the log.
   void Freeze(partition::Partition& replica, uint64_t attempt);
 
   // A new leader takes over the watch of a freeze that it finds in the log.

@@ -13,7 +13,6 @@
 #include "kernel/cluster/rpc.h"
 #include "kernel/coordinator/group_host.h"
 #include "kernel/coordinator/txn_host.h"
-#include "kernel/metadata/deletion_attempt.h"
 #include "kernel/metadata/topic_name.h"
 #include "kernel/metadata/topic_restore.h"
 
@@ -244,11 +243,8 @@ void LeaderAgent::Receive(const Order& order, Callback<Reports> done) {
   }
   std::set<NodeId> staying;
   if (order.kind == Order::Kind::kLastFlush && !leaving_) staying.insert(context_.self());
-  auto respond = [of_metadata, staying,
-                  extended = context_.state().image->cluster_version() >= metadata::kFullBackupVersion,
-                  done = std::move(done)](Reports reports) mutable {
+  auto respond = [of_metadata, staying, done = std::move(done)](Reports reports) mutable {
     reports.by_group.merge(of_metadata);
-    reports.extended = extended;
     reports.staying = staying;
     done(std::move(reports));
   };
@@ -276,9 +272,7 @@ Reports LeaderAgent::CarryOut(const Order& order, const partition::ShardState& s
   if (!topic) return reports;
   const metadata::KeptTopicPtr source = metadata::RestoreSourceOf(image, topic->configs);
   Refills& refills = refills_[shard.id.value];
-  // A node writes a new format only once it has seen the cluster version itself.
-  const bool freezes = order.kind == Order::Kind::kFreezeAndArchive &&
-                       (order.attempt == 0 || image.cluster_version() >= metadata::kDeletionAttemptVersion);
+  const bool freezes = order.kind == Order::Kind::kFreezeAndArchive;
   for (size_t i = 0; i < topic->partitions.size(); ++i) {
     const GroupId group = topic->partitions[i].group;
     if (partition::Partition* const replica = shard.Find(group); replica != nullptr && freezes)
@@ -286,7 +280,7 @@ Reports LeaderAgent::CarryOut(const Order& order, const partition::ShardState& s
     partition::Partition* const leader = FindLeader(shard, group);
     if (leader == nullptr) {
       refills.erase(group);
-    } else if (order.kind == Order::Kind::kFreezeAndArchive) {
+    } else if (freezes) {
       reports.by_group[group] = ArchiveFrozen(*leader, order.attempt);
     } else if (leader->context().state.copy().value_or(link::CopyState()).sealed) {
       refills.erase(group);

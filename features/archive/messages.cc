@@ -23,7 +23,7 @@ void Write(WireWriter& out, const Order& message) {
   out.Put(static_cast<uint8_t>(message.kind));
   out.Put(message.topic);
   if (message.kind == Order::Kind::kAbortTransactions) PutIds(out, message.producers);
-  if (message.kind == Order::Kind::kFreezeAndArchive && message.attempt > 0) out.Put(message.attempt);
+  if (message.kind == Order::Kind::kFreezeAndArchive) out.Put(message.attempt);
   if (message.kind == Order::Kind::kLastFlush) PutIds(out, message.paused);
   if (message.kind == Order::Kind::kHorizon) out.Put(static_cast<int64_t>(message.horizon.time_since_epoch().count()));
   if (!message.concerns_groups()) return;
@@ -41,8 +41,10 @@ void Read(WireReader& in, Order& message) {
   if (message.kind == Order::Kind::kHorizon) message.horizon = WallTime(std::chrono::milliseconds(in.Take<int64_t>()));
   if (message.kind == Order::Kind::kLastFlush) message.paused = TakeIds<GroupId>(in);
   if (message.kind == Order::Kind::kAbortTransactions) message.producers = TakeIds<ProducerId>(in);
-  if (message.kind == Order::Kind::kFreezeAndArchive && in.left() > 0) message.attempt = in.Take<uint64_t>();
-  if (message.attempt > INT64_MAX) in.Fail();
+  if (message.kind == Order::Kind::kFreezeAndArchive) {
+    message.attempt = in.Take<uint64_t>();
+    if (message.attempt == 0 || message.attempt > INT64_MAX) in.Fail();
+  }
   if (!message.concerns_groups()) return;
   for (size_t left = in.TakeCount(in.left(), sizeof(Offset)); left > 0; --left) {
     Offset& end = message.ends[in.TakeId<PartitionId>()];
@@ -60,7 +62,6 @@ void Write(WireWriter& out, const Reports& message) {
     out.Put(static_cast<uint8_t>(report.done));
     out.Put(report.problem);
   }
-  if (!message.extended) return;
   for (const auto& [group, report] : message.by_group) {
     out.Put(static_cast<uint8_t>(report.has_only_copy));
     out.Put(report.origin);
@@ -75,8 +76,6 @@ void Read(WireReader& in, Reports& message) {
     Report& report = message.by_group[in.TakeId<GroupId>()];
     report = {metadata::TakeArchivedRange(&in), in.TakeId<Offset>(), in.Take<uint8_t>() != 0, in.TakeString(in.left())};
   }
-  message.extended = in.left() > 0;
-  if (!message.extended) return;
   for (auto& [group, report] : message.by_group) {
     report.has_only_copy = in.Take<uint8_t>() != 0;
     report.origin = in.TakeString(in.left());

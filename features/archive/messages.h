@@ -22,7 +22,6 @@ struct Order {
     kReport,  // without a topic: the ends of all partitions and their archives
     kFreezeAndArchive,
     kRefill,
-    // From cluster version 5 on:
     kFlush,              // for all topics and the metadata
     kAbortTransactions,  // of `producers`; this goes to the leaders of __transaction_state
     // These go to the leaders of __consumer_offsets, which report on its partitions.
@@ -38,7 +37,7 @@ struct Order {
   std::map<PartitionId, Offset> ends = {};
   std::set<GroupId> finished = {};  // partitions of __consumer_offsets that have carried it out, and are left alone
   std::set<ProducerId> producers = {};
-  uint64_t attempt = 0;  // for kFreezeAndArchive; 0 before cluster version 5
+  uint64_t attempt = 0;  // for kFreezeAndArchive; from 1
   std::set<GroupId> paused = {};
   WallTime horizon = {};
 
@@ -62,7 +61,6 @@ struct Report {
 struct Reports {
   std::map<GroupId, Report> by_group;
   GroupOffsets offsets = {};
-  bool extended = false;  // `offsets` and the fields for kFreezeAndArchive are sent; this needs cluster version 5
   std::set<NodeId> staying = {};  // for kLastFlush: the nodes that have answered, and have not begun to stop
 
   Report Of(GroupId group) const {

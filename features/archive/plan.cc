@@ -46,8 +46,6 @@ Result<metadata::KeptTopicPtr> FindKept(const metadata::MetadataImage& image, co
 
 Result<metadata::KeptTopicPtr> FindSource(const metadata::MetadataImage& image, const RestoreRequest& request) {
   if (!request.deleted_records) return FindKept(image, request.topic);
-  CHRONIK_RETURN_IF_ERROR(
-      metadata::RequireVersion(image.cluster_version(), metadata::kFullBackupVersion, "restoring deleted records"));
   const auto& [name, id] = request.topic;
   const metadata::TopicPtr topic = image.FindTopic(name);
   if (!topic || metadata::TopicLinkOf(topic->configs).restores() || (!id.empty() && id != topic->id.ToString()))

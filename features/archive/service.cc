@@ -79,10 +79,8 @@ void Service::Delete(Deletion deletion) {
   const metadata::ImagePtr image = context_.state().image;
   const metadata::TopicPtr topic = image->FindTopic(deletion.topic);
   if (!topic) return deletion.done(Error{ErrorCode::kUnknownTopicId, "no topic has id " + deletion.topic.ToString()});
-  for (const Status& allowed : {metadata::CheckUnprotected(*topic),
-                                metadata::CheckVersion(metadata::DeleteAndKeepTopic(), image->cluster_version())}) {
-    if (!allowed.ok()) return deletion.done(Error{ErrorCode::kPolicyViolation, allowed.error().message});
-  }
+  if (const Status allowed = metadata::CheckUnprotected(*topic); !allowed.ok())
+    return deletion.done(Error{ErrorCode::kPolicyViolation, allowed.error().message});
   if (metadata::TopicLinkOf(topic->configs).restores())
     return controller_.metadata().Propose(metadata::DeleteTopic{topic->id}, deletion.timeout, std::move(deletion.done));
   const uint64_t attempt = deletion.attempt.value_or(metadata::CurrentDeletionAttempt(*image, *topic));
@@ -113,14 +111,11 @@ void Service::OnArchived(Deletion deletion, const metadata::TopicPtr& topic, con
     return reports.Of(partition.group).archived.complete;
   };
   const Instant now = context_.executor.Now();
-  const bool keeps_all = context_.state().image->cluster_version() >= metadata::kFullBackupVersion;
   if (!std::ranges::all_of(topic->partitions, is_complete) && now < deletion.deadline) {
     const Order abort{Order::Kind::kAbortTransactions, topic->id, {}, {}, TransactionsToAbort(*topic, reports)};
-    if (keeps_all && now >= deletion.aborts_at && !abort.producers.empty())
-      agent_.AskLeaders(abort, [](const auto&) {});
+    if (now >= deletion.aborts_at && !abort.producers.empty()) agent_.AskLeaders(abort, [](const auto&) {});
     return Retry(std::move(deletion));
   }
-  if (!keeps_all) return DeleteAndKeep(std::move(deletion), *topic, reports);
   if (const Status archived = CheckArchived(*topic, reports); !archived.ok() && !deletion.accepts_loss)
     return deletion.done(archived.error());
   agent_.AskCoordinators({Order::Kind::kListOffsets, topic->id}, [this, topic, reports, deletion = std::move(deletion)](

@@ -11,7 +11,7 @@ void DeclareArchive(Schema& schema) {
   schema.AddOptions({
       {.section = "archive", .key = "keep_deleted", .type = kDuration, .default_text = "0s", .range = "0s..36500d",
        .doc = "How long the archive keeps deleted topics and records for `chronikctl topic restore`, such as \"7d\". With 0 "
-              "it deletes them too. Needs a sink and cluster version 4; records need version 5.",
+              "it deletes them too. Needs a sink.",
        .scope = Scope::kCluster, .fills = {&archive::Options::keep_deleted}},
   });
   // clang-format on

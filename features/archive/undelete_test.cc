@@ -239,19 +239,6 @@ TEST_F(UndeleteTest, ALeaderThatIsElectedDuringADeletionTakesNoRecords) {
   Write(1, 2);
 }
 
-TEST_F(UndeleteTest, ClusterVersion4FreezesFollowersInMemory) {
-  highest_version_ = 4;
-  StartAll();
-  Create();
-  Write(5);
-  BeginDeletion();
-  Stop(2);
-  ASSERT_TRUE(Transfer(1, "t", 0, 3).ok());
-  ExpectFrozen(3);
-  threads_.Advance(undelete::kOrderLifetime);
-  Write(1, 3);
-}
-
 TEST_F(UndeleteTest, ALeaderThatHearsNothingOfASlowDeletionTakesNoRecords) {
   StartAll();
   CreateOnNode3();
@@ -306,26 +293,19 @@ TEST_F(UndeleteTest, AFreezeOutlastsRestartsAndEndsWithoutItsDeletion) {
   ExpectRestored("t");
 }
 
-TEST_F(UndeleteTest, ClusterVersion4MarksADeletionDuringAnOutageIncomplete) {
-  highest_version_ = 4;
+TEST_F(UndeleteTest, ADeletionThatAcceptsLossDuringAnOutageIsMarkedIncomplete) {
   StartAll();
   Create();
   Write(15);
   threads_.Advance(std::chrono::seconds(1));
   end_ = ManifestAt(1).end.offset.value;
   SinkIsDown();
-  ASSERT_FALSE(Delete());
+  const auto deleted =
+      Await<Status>([&](auto done) { Command(At(2), &undelete::Service::DeleteAcceptingLoss, "t", "", done); });
+  ASSERT_TRUE(deleted.ok()) << deleted.error();
   fate_ = nullptr;
   EXPECT_FALSE((*Restore(""))->partitions.front().archived.complete);
   ExpectRestored("t");
-}
-
-TEST_F(UndeleteTest, ClusterVersion3RefusesADeletionThatItCannotKeep) {
-  highest_version_ = 3;
-  StartAll();
-  Create();
-  EXPECT_NE(Delete().value().message.find("cluster version 4"), std::string::npos);
-  Write(1);
 }
 
 TEST_F(UndeleteTest, ARestoreWaitsForRoom) {

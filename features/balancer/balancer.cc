@@ -110,9 +110,6 @@ std::optional<model::Obstacle> Balancer::WhyIdle() const {
   if (!context_.settings.clustered()) return model::Obstacle{"off", "this node runs without a cluster"};
   if (options_.mode != model::BalancerOptions::Mode::kFull)
     return model::Obstacle{"off", "balancer.mode is not \"full\""};
-  const Status allowed =
-      metadata::RequireVersion(image.cluster_version(), metadata::kSelfManagingVersion, "the balancer");
-  if (!allowed.ok()) return model::Obstacle{"needs_upgrade", allowed.error().message};
   if (image.balancer_paused()) return model::Obstacle{"paused", "`chronikctl balance resume` continues"};
   return std::nullopt;
 }
@@ -192,7 +189,6 @@ void Balancer::SetPaused(bool paused, Duration timeout, Callback<Status> done) {
 void Balancer::Unpin(const std::string& topic, Duration timeout, Callback<Status> done) {
   auto plan = [this, topic]() -> Commands {
     const metadata::MetadataImage& image = *context_.state().image;
-    CHRONIK_RETURN_IF_ERROR(metadata::CheckVersion(metadata::UnpinTopic{}, image.cluster_version()));
     if (!topic.empty()) CHRONIK_RETURN_IF_ERROR(TopicNamed(image, topic));
     std::vector<metadata::Command> commands;
     image.ForEachTopic([&](const metadata::TopicPtr& each) {

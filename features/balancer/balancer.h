@@ -30,7 +30,6 @@ class Balancer final : public broker::Service {
   // The moves in progress and those that would begin now, even while the balancer is paused.
   void Describe(Callback<Result<model::BalanceReport>> done);
   void Explain(const std::string& topic, PartitionId partition, Callback<Result<model::PlacementReport>> done);
-  // SetPaused and Unpin answer kUnsupportedVersion below cluster version 2.
   void SetPaused(bool paused, Duration timeout, Callback<Status> done);
   // Lets the balancer move the partitions that operators have placed: those of one topic, or of all if it is empty.
   void Unpin(const std::string& topic, Duration timeout, Callback<Status> done);

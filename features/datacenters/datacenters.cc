@@ -58,7 +58,6 @@ void Datacenters::Tick() {
   timer_.Start(kDatacenterInterval, [this] { Tick(); });
   for (const NodeId node : context_.AliveNodes())
     last_contacts_[std::string(context_.state().image->DatacenterOf(node))] = context_.executor.Now();
-  if (context_.state().image->cluster_version() < metadata::kDatacenterVersion) return;
   Register();
   if (metadata_.leads() && !proposing_) Step();
 }
@@ -66,7 +65,7 @@ void Datacenters::Tick() {
 bool Datacenters::NeedsRegistration() const {
   const metadata::MetadataImage& image = *context_.state().image;
   const metadata::Broker* const self = image.FindBroker(context_.self());
-  if (options_.local.empty() || self == nullptr || image.cluster_version() < metadata::kDatacenterVersion) return false;
+  if (options_.local.empty() || self == nullptr) return false;
   return self->datacenter != options_.local || self->wanted_mode != options_.mode;
 }
 
@@ -161,8 +160,6 @@ model::DatacentersReport Datacenters::Describe() {
   report.state = StateOf(plan, report, voters_as_planned);
   report.misplaced = plan.misplaced;
   report.obstacles = plan.obstacles;
-  const Status allowed = metadata::CheckVersion(metadata::StretchCluster{}, image.cluster_version());
-  if (!allowed.ok()) report.obstacles = {{"needs_upgrade", allowed.error().message}};
   return report;
 }
 

@@ -39,8 +39,6 @@ Result<LocalLog> LogOf(const partition::ShardState& shard, GroupId group) {
   return partition::DescribeLinked(local->context());
 }
 
-enum class Sealing : uint8_t { kNotYet, kPlain, kWithCut };
-
 struct Stepped {
   Copy copy;
   Status status;
@@ -48,7 +46,7 @@ struct Stepped {
 
 // Runs on the partition's shard. Without a fetch it reads the log, and seals it if that is due.
 void StepOnShard(const partition::ShardState& shard, GroupId group, Copy copy, const std::optional<Fetched>& fetched,
-                 Sealing sealing, Callback<Stepped> done) {
+                 bool may_seal, Callback<Stepped> done) {
   const auto before = LogOf(shard, group);
   if (!before.ok()) return done({copy, before.error()});
   Result<std::vector<Entry>> entries = std::vector<Entry>();
@@ -63,9 +61,8 @@ void StepOnShard(const partition::ShardState& shard, GroupId group, Copy copy, c
                                    done({copy, appended.ok() ? StatusOf(after) : appended});
                                  });
   partition::PartitionContext& partition = shard.Find(group)->context();
-  fetched || sealing == Sealing::kNotYet
-      ? partition::AppendLinked(partition, *std::move(entries), std::move(finish))
-      : partition::SealIfDue(partition, std::move(finish), sealing == Sealing::kWithCut);
+  fetched || !may_seal ? partition::AppendLinked(partition, *std::move(entries), std::move(finish))
+                       : partition::SealIfDue(partition, std::move(finish), true);
 }
 
 }  // namespace
@@ -90,8 +87,7 @@ void Copier::Tick(const metadata::Link& link, const std::vector<metadata::TopicP
       const bool waits = IsCopied(phase) && (!link.copies() || (timer_.pending() && slot.problem.empty()));
       if (!slot.topic || sealed || waits) slot.sound_at = now;
       if (!slot.topic && seeds.contains(group)) slot.seed = seeds.at(group);
-      if (StoresOwners(context_) && (released || slot.topic != topic || !slot.keep_rules))
-        slot.keep_rules = KeepRulesOf(link, *topic);
+      if (released || slot.topic != topic) slot.keep_rules = KeepRulesOf(link, *topic);
       slot.topic = topic;
       slot.partition = static_cast<int32_t>(i);
       slot.wanted = true;
@@ -242,18 +238,15 @@ void Copier::Step(GroupId group, std::optional<Fetched> fetched, Callback<bool> 
   });
   const partition::ShardState& shard = context_.shards.of(group);
   Copy copy = slot.copy.value_or(Copy());
-  Sealing sealing = StoresOwners(context_) ? Sealing::kWithCut : Sealing::kPlain;
-  if (slot.seed && !slot.copy) sealing = Sealing::kNotYet;
-  if (slot.keep_rules) {
-    slot.keep_rules->lost_seed = slot.lost_seed;
-    // Kafka Streams deletes records as soon as it has processed them, so no group needs those.
-    slot.keep_rules->counts_missed = context_.state().image->cluster_version() >= metadata::kMissedRecordsVersion &&
-                                     !archive::IsPurgedByItsReader(slot.topic->name);
-  }
+  const bool may_seal = !slot.seed || slot.copy.has_value();
+  slot.keep_rules.lost_seed = slot.lost_seed;
+  // Kafka Streams deletes records as soon as it has processed them, so no group needs those.
+  slot.keep_rules.counts_missed = context_.state().image->cluster_version() >= metadata::kMissedRecordsVersion &&
+                                  !archive::IsPurgedByItsReader(slot.topic->name);
   copy.SetKeepRules(slot.keep_rules);
   CallOn<Stepped>(shard.executor, context_.executor, std::move(finish),
-                  [&shard, group, copy, sealing, fetched = std::move(fetched)](auto answer) {
-                    StepOnShard(shard, group, copy, fetched, sealing, std::move(answer));
+                  [&shard, group, copy, may_seal, fetched = std::move(fetched)](auto answer) {
+                    StepOnShard(shard, group, copy, fetched, may_seal, std::move(answer));
                   });
 }
 

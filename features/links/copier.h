@@ -48,7 +48,7 @@ class Copier : public Cancellable {
     Instant stepped_at;  // when it last took a response without a problem
     Instant sound_at;    // when it last advanced, or had nothing to do
     std::string problem;
-    std::optional<KeepRules> keep_rules;
+    KeepRules keep_rules;
     std::optional<Seed> seed;  // dropped if it is of no use
     bool seed_matches = false;
     bool lost_seed = false;  // see KeepRules

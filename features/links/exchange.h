@@ -3,8 +3,6 @@
 #pragma once
 
 #include <functional>
-#include <map>
-#include <optional>
 #include <string>
 
 #include "features/links/messages.h"
@@ -14,10 +12,6 @@
 #include "kernel/groups/request.h"
 
 namespace chronik::link {
-
-inline bool StoresOwners(const controller::Context& context) {
-  return context.state().image->cluster_version() >= metadata::kLinkOwnersVersion;
-}
 
 class Exchange {
  public:
@@ -31,17 +25,12 @@ class Exchange {
 
  private:
   void CopiedEndHere(GroupId group, Callback<CopiedEndResponse> done) const;
-  Status CheckCopied(const std::string& topic, std::optional<TopicId> id) const;
+  Status CheckCopied(const std::string& topic, const TopicId& id) const;
   void CopyHere(const CopyRequest& request, Callback<Result<CopyResponse>> done) const;
-  // Before cluster version 4, an offset is committed as an operator would.
-  void CommitAt(NodeId coordinator, const CopyRequest& request, Callback<Result<CopyResponse>> done);
-  void CommitHere(const OffsetsRequest& request, Callback<Result<cluster::Empty>> done);
-  void CommitUnmarked(const OffsetsRequest& request, Callback<Result<cluster::Empty>> done);
 
   controller::Context& context_;
   broker::GroupRouter& router_;
   const std::function<Reports()> own_reports_;
-  std::map<std::string, Catalog::Offsets> unmarked_;  // what CommitUnmarked has written, by group
 };
 
 }  // namespace chronik::link

@@ -214,7 +214,7 @@ void LinkService::Create(metadata::Link link, bool only_check, Callback<Result<S
     if (usable.ok())
       usable = context_.serving() ? CheckNewLink(link, *context_.state().image) : controller::ShuttingDown();
     if (!usable.ok()) return done(usable.error());
-    link.marks_since = StoresOwners(context_) ? 0 : -1;
+    link.marks_since = 0;
     link.untrusted_address &= !IsVouchedFor(link);
     auto create = [this, link, only_check, done = std::move(done)](const Result<Survey>& survey) mutable {
       if (!survey.ok() || only_check || !survey->remarks.problems.empty()) return done(survey);
@@ -239,7 +239,7 @@ void LinkService::Store(const metadata::Link& link, const Survey& survey, int at
   for (const std::string& topic : survey.topics) {
     if (claims.topics.size() < kFirstClaimsMax) claims.topics[topic] = metadata::Owner::kLink;
   }
-  if (StoresOwners(context_)) commands.emplace_back(std::move(claims));
+  commands.emplace_back(std::move(claims));
   controller_.clients().Change(std::move(commands), [=, this, done = std::move(done)](const Status& stored) mutable {
     if (stored.ok() || stored.error().code != ErrorCode::kTimedOut) return done(stored);
     // The outcome is unknown, as after an election, and the new leader's metadata tells it.

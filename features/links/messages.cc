@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/links/messages.h"
 
-#include <utility>
-
 namespace chronik::link {
+namespace {
 
-void Write(WireWriter& out, const ReportsResponse& message) {
+void PutCopiesAndRemarks(WireWriter& out, const ReportsResponse& message) {
   out.PutCount(message.reports.copies.size());
   for (const auto& [group, copy] : message.reports.copies) {
     out.Put(group);
@@ -23,7 +22,7 @@ void Write(WireWriter& out, const ReportsResponse& message) {
   }
 }
 
-void Read(WireReader& in, ReportsResponse& message) {
+void TakeCopiesAndRemarks(WireReader& in, ReportsResponse& message) {
   for (size_t left = in.TakeCount(in.left(), sizeof(uint64_t)); left > 0; --left) {
     CopyReport& copy = message.reports.copies[in.TakeId<GroupId>()];
     for (int64_t* const figure : {&copy.end.value, &copy.lag, &copy.lag_ms, &copy.gain_per_second})
@@ -40,27 +39,10 @@ void Read(WireReader& in, ReportsResponse& message) {
   }
 }
 
-void Write(WireWriter& out, const OffsetsRequest& message) {
-  out.Put(message.group);
-  out.PutCount(message.offsets.size());
-  for (const auto& [name, committed] : message.offsets) {
-    out.Put(name.first);
-    out.Put(name.second);
-    out.Put(committed.offset);
-    out.Put(committed.metadata);
-  }
-}
+}  // namespace
 
-void Read(WireReader& in, OffsetsRequest& message) {
-  message.group = in.TakeString(in.left());
-  for (size_t left = in.TakeCount(in.left(), sizeof(uint64_t)); left > 0; --left) {
-    const std::pair<std::string, int32_t> name{in.TakeString(in.left()), in.Take<int32_t>()};
-    message.offsets[name] = {in.TakeId<Offset>(), in.TakeString(in.left())};
-  }
-}
-
-void Write(WireWriter& out, const FullReportsResponse& message) {
-  Write(out, static_cast<const ReportsResponse&>(message));
+void Write(WireWriter& out, const ReportsResponse& message) {
+  PutCopiesAndRemarks(out, message);
   for (const auto& [group, copy] : message.reports.copies) {
     out.Put(static_cast<uint8_t>(copy.stuck));
     out.Put(copy.kept_before);
@@ -84,8 +66,8 @@ void Write(WireWriter& out, const FullReportsResponse& message) {
   }
 }
 
-void Read(WireReader& in, FullReportsResponse& message) {
-  Read(in, static_cast<ReportsResponse&>(message));
+void Read(WireReader& in, ReportsResponse& message) {
+  TakeCopiesAndRemarks(in, message);
   for (auto& [group, copy] : message.reports.copies) {
     copy.stuck = in.Take<uint8_t>() != 0;
     copy.kept_before = in.TakeId<Offset>();

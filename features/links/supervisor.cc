@@ -62,7 +62,7 @@ void Supervisor::Tick(const metadata::Link& link, const std::vector<metadata::To
 
   const Instant now = controller_.context().executor.Now();
   ended_ = link.state == metadata::LinkState::kEnded;
-  if (link.marks_since < 0 && StoresOwners(controller_.context())) return BeginMarking(link);
+  if (link.marks_since < 0) return BeginMarking(link);
   if (!link.copies()) {
     session_.reset();
     remarks_ = Abridged({{}, planner_.offsets().Notes()}, kRemarksKept);

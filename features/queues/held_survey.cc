@@ -50,9 +50,7 @@ HeldSurvey::HeldSurvey(Queues& queues, api::ShareSessions& sessions)
 void HeldSurvey::Ask(std::string group, Callback<Result<HeldResponse>> done) {
   context_.executor.Post([this, group = std::move(group), done = std::move(done)]() mutable {
     if (!context_.serving()) return done(controller::ShuttingDown());
-    const Status known = metadata::RequireVersion(context_.state().image->cluster_version(),
-                                                  metadata::kQueueReportsVersion, "the list of held records");
-    known.ok() ? AskNodes(group, std::move(done)) : done(known.error());
+    AskNodes(group, std::move(done));
   });
 }
 

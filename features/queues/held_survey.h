@@ -13,7 +13,7 @@ class HeldSurvey {
  public:
   HeldSurvey(Queues& queues, api::ShareSessions& sessions);
 
-  // Any thread; calls back on shard 0. kUnsupportedVersion before cluster version 4.
+  // Any thread; calls back on shard 0.
   void Ask(std::string group, Callback<Result<HeldResponse>> done);
 
  private:

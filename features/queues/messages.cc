@@ -36,7 +36,6 @@ void Write(WireWriter& out, const OrdersResponse& message) {
     out.Put(report.leader_epoch);
     for (const uint64_t count : {report.lag, report.locks, report.redelivered, report.given_up}) out.PutVarint(count);
   }
-  if (!message.with_flags) return;
   for (const share::Report& report : message.reports) out.Put(static_cast<uint8_t>(report.exhausted));
 }
 
@@ -50,8 +49,7 @@ void Read(WireReader& in, OrdersResponse& message) {
     for (uint64_t* count : {&report.lag, &report.locks, &report.redelivered, &report.given_up})
       *count = in.TakeVarint();
   }
-  message.with_flags = in.left() > 0;
-  for (share::Report& report : message.reports) report.exhausted = message.with_flags && in.Take<uint8_t>() != 0;
+  for (share::Report& report : message.reports) report.exhausted = in.Take<uint8_t>() != 0;
 }
 
 void Write(WireWriter& out, const LettersRequest& message) {

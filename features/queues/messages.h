@@ -20,7 +20,6 @@ struct OrdersRequest {
 
 struct OrdersResponse {
   std::vector<share::Report> reports;
-  bool with_flags = false;  // Report::exhausted is sent, which earlier releases cannot read
 };
 
 struct LettersRequest {
@@ -49,7 +48,7 @@ struct HeldResponse {
 
   std::vector<Row> rows;
   bool complete = true;
-  std::vector<BlockerRow> blockers = {};  // sent only if there are any, which takes cluster version 5
+  std::vector<BlockerRow> blockers = {};  // sent only if there are any
 };
 
 void Write(WireWriter& out, const HeldRequest& message);

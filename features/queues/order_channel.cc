@@ -15,19 +15,14 @@ namespace {
 
 using share::ProgressTable;
 
-// That of the log store, which never goes back.
-metadata::ClusterVersion VersionAt(partition::Partition& partition) {
-  return static_cast<metadata::ClusterVersion>(partition.replica().store().cluster_version());
-}
-
-Error TooManyGroups(partition::Partition& partition) {
-  const size_t most = share::GroupsPerPartitionMax(VersionAt(partition));
-  return {ErrorCode::kPolicyViolation, "a partition serves at most " + std::to_string(most) + " share groups"};
+Error TooManyGroups() {
+  return {ErrorCode::kPolicyViolation,
+          "a partition serves at most " + std::to_string(share::kGroupsPerPartitionMax) + " share groups"};
 }
 
 void CommitStart(partition::Partition& partition, const std::string& group, uint64_t epoch,
                  const share::Progress& progress, Callback<Status> done) {
-  CommitShareEntry(partition, ProgressTable::StartEntry(group, epoch, progress, VersionAt(partition)), std::move(done));
+  CommitShareEntry(partition, ProgressTable::StartEntry(group, epoch, progress), std::move(done));
 }
 
 // The log may have lost its tail since the start offset was saved. Records of later epochs are then new to the group,
@@ -104,9 +99,8 @@ void OrderChannel::SendToLeaders(const OrdersRequest& request, Duration patience
 }
 
 void OrderChannel::Receive(const OrdersRequest& request, Callback<Result<OrdersResponse>> done) {
-  const bool with_flags = queues_.context().state().image->cluster_version() >= metadata::kQueueReportsVersion;
-  auto respond = [with_flags, done = std::move(done)](std::vector<share::Report> reports) mutable {
-    done(OrdersResponse{std::move(reports), with_flags});
+  auto respond = [done = std::move(done)](std::vector<share::Report> reports) mutable {
+    done(OrdersResponse{std::move(reports)});
   };
   GatherAll<share::Report>(request.orders.size(), std::move(respond), [&](size_t i, Callback<share::Report> slot) {
     const GroupId partition = request.orders[i].first;
@@ -135,8 +129,7 @@ void OrderChannel::CarryOut(GroupId partition, const std::string& group, const s
   const ProgressTable& table = local->context().state.shares();
   const ProgressTable::Row* const row = table.Find(group);
   if (row != nullptr && row->epoch >= order.epoch) return done({});
-  if (row == nullptr && table.size() >= share::GroupsPerPartitionMax(VersionAt(*local)))
-    return done(TooManyGroups(*local));
+  if (row == nullptr && table.size() >= share::kGroupsPerPartitionMax) return done(TooManyGroups());
   const bool resumes = row != nullptr && order.kind == kJoin;
   if (!resumes && order.start < Offset(0))
     return StartAt(partition, group, order.epoch, order.timestamp, std::move(done));
@@ -164,7 +157,7 @@ share::Report OrderChannel::ReportOn(GroupId partition, const std::string& group
   partition::Partition* const local = queues_.context().shards.of(partition).Find(partition);
   if (const Status leads = CheckLeads(local); !leads.ok()) return {leads.error()};
   const ProgressTable::Row* const row = local->context().state.shares().Find(group);
-  if (row == nullptr) return {TooManyGroups(*local)};
+  if (row == nullptr) return {TooManyGroups()};
   const Offset log_start = local->context().log_start_offset();
   // The stored progress of a group without workers does not know of deleted records.
   share::Delivery stored(row->progress());

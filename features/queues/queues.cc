@@ -26,8 +26,6 @@ void CommitShareEntry(partition::Partition& partition, Bytes entry, Callback<Sta
 }
 
 Result<std::shared_ptr<Queue>> Queues::Open(GroupId partition, const std::string& group) {
-  if (context_.states[context_.shards.of(partition).id.value].image->cluster_version() < metadata::kShareVersion)
-    return controller::ShuttingDown();  // without its configs, a group would give up records too early
   if (Queue* const known = Find(partition, group); known != nullptr && known->Refresh())
     return known->shared_from_this();
   partition::ShardState& shard = context_.shards.of(partition);

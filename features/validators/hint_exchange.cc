@@ -6,11 +6,6 @@
 #include "kernel/base/wire.h"
 
 namespace chronik::validators {
-namespace {
-
-constexpr metadata::ClusterVersion kHintsVersion = 5;
-
-}  // namespace
 
 HintExchange::HintExchange(controller::Context& context, std::map<std::string, Validator*> validators)
     : context_(context), validators_(std::move(validators)) {
@@ -19,7 +14,7 @@ HintExchange::HintExchange(controller::Context& context, std::map<std::string, V
 
 void HintExchange::Share(std::string validator, std::vector<std::string> hints) {
   context_.executor.Post([this, validator = std::move(validator), hints = std::move(hints)] {
-    if (!context_.serving() || context_.state().image->cluster_version() < kHintsVersion) return;
+    if (!context_.serving()) return;
     for (const std::string& hint : hints) Send(validator, hint);
   });
 }

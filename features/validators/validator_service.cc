@@ -18,7 +18,6 @@ using Write = partition::WriteRule::Write;
 
 // A validator runs on the shard, which also sends Raft's heartbeats. A higher max.message.bytes raises this.
 constexpr size_t kValidatedBytesMax = 8 << 20;
-constexpr metadata::ClusterVersion kLenientVersion = 5;  // older nodes would read the mode as "reject"
 
 }  // namespace
 
@@ -140,11 +139,6 @@ Status ValidatorService::Check(const controller::TopicChange& change) {
   if (change.after == nullptr || change.principal.empty()) return {};
   const Choice after = ChoiceOf(change.after->configs);
   const Choice before = change.before != nullptr ? ChoiceOf(change.before->configs) : Choice();
-  if (after.mode == "lenient" && before.mode != after.mode) {
-    const Status known =
-        metadata::RequireVersion(context_.state().image->cluster_version(), kLenientVersion, "validator.mode=lenient");
-    if (!known.ok()) return Error{ErrorCode::kInvalidConfig, known.error().message};
-  }
   if (after.name.empty() || (after.name == before.name && after.argument == before.argument)) return {};
   if (context_.stopping()) return controller::ShuttingDown();
   const auto found = instances_.find(after.name);

@@ -17,7 +17,6 @@ namespace {
 
 const char* ArchiveState(const model::ClusterReport& cluster) {
   if (!cluster.has_sink) return "off";
-  if (cluster.cluster_version < metadata::kArchiveVersion) return "needs_upgrade";
   const auto fails = [](const model::MemberReport& member) { return member.archive && !member.archive->error.empty(); };
   return std::ranges::any_of(cluster.members, fails) ? "failing" : "working";
 }

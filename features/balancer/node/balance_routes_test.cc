@@ -28,13 +28,11 @@ TEST_F(BalanceRoutesTest, TheBalancerIsPausedAndResumed) {
   EXPECT_FALSE(Image()->balancer_paused());
 }
 
-TEST_F(BalanceRoutesTest, AnOldClusterRefusesAndTheAuditLogSaysSo) {
-  adjust_ = [](model::Settings& settings, auto&) { settings.highest_cluster_version = 1; };
+TEST_F(BalanceRoutesTest, TheAuditLogHasARefusal) {
   StartAll();
-  EXPECT_EQ(Post("/v1/balance/unpin?topic=t"), 409U);
-  EXPECT_EQ(Post("/v1/balance/resume"), 409U);
+  EXPECT_EQ(Post("/v1/balance/unpin?topic=t"), 404U);
   const security::AuditEvent& e = events_.front();
-  EXPECT_EQ(e.request + "|" + e.detail + "|" + e.result, "POST /v1/balance/unpin|topic=t|unsupported_version");
+  EXPECT_EQ(e.request + "|" + e.detail + "|" + e.result, "POST /v1/balance/unpin|topic=t|unknown_topic");
 }
 
 TEST_F(BalanceRoutesTest, UnpinNeedsAnExistingTopicOrNone) {

@@ -71,8 +71,8 @@ class BalancePlanner {
       for (const NodeDisks::Disk& disk : NodeAt(node).disks.all()) RelieveDisk(node, disk);
     }
     plan_.evening_out = condition_.evening_out;
-    if (calm) EvenCounts();
-    if (calm && image_.cluster_version() >= metadata::kPlacementVersion) {
+    if (calm) {
+      EvenCounts();
       PlaceMetadataVoters();
       EvenLeaderTraffic();
     }

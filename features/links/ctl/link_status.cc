@@ -67,17 +67,13 @@ bool HasCaughtUp(const Json::Value& topic, int64_t elapsed_ms, CaughtUpTopics& s
   if (topic["phase"] == "promoted") return true;
   if (!topic["problems"].empty() || topic["lag"].isNull()) return false;
   const std::pair key(topic["name"].asString(), topic["partitions"].asInt());
-  // Older brokers tell only whole seconds, rounded down.
-  const bool fresh = topic.isMember("lag_ms") ? IsKnownAndAtMost(topic["lag_ms"], elapsed_ms)
-                                              : IsKnownAndAtMost(topic["lag_seconds"], elapsed_ms / 1000 - 1);
-  if (fresh && topic["lag"] == 0) seen[key] = topic["offsets"].asInt64();
+  if (IsKnownAndAtMost(topic["lag_ms"], elapsed_ms) && topic["lag"] == 0) seen[key] = topic["offsets"].asInt64();
   return seen.contains(key) && topic["offsets"].asInt64() >= seen[key];
 }
 
 bool HasReadSource(const Json::Value& link, int64_t elapsed_ms) {
   if (link["state"] == "ended") return true;
-  return !link["topics"].empty() && link["problems"].empty() &&
-         (!link.isMember("offsets_lag_ms") || IsKnownAndAtMost(link["offsets_lag_ms"], elapsed_ms));
+  return !link["topics"].empty() && link["problems"].empty() && IsKnownAndAtMost(link["offsets_lag_ms"], elapsed_ms);
 }
 
 void TellAwaited(size_t topics, std::string& told) {

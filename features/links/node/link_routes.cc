@@ -101,9 +101,6 @@ Json::Value RenderLink(const metadata::Link& link, link::Overview& overview) {
     out["notes"].append("topic '" + left->name + "' has " + (offsets < 0 ? "the" : std::to_string(offsets)) +
                         " offsets that the failback has not taken over");
   }
-  if (overview.image->cluster_version() < metadata::kLinkOwnersVersion && !link.groups.empty())
-    out["notes"].append(
-        "until `chronikctl cluster upgrade finalize`, the link also advances offsets that are committed here");
   const link::RoundReport& round = overview.reports.rounds[link.name];
   out["failback"] = link.failback;
   out["deleted_topics"] = Json::arrayValue;
@@ -111,8 +108,7 @@ Json::Value RenderLink(const metadata::Link& link, link::Overview& overview) {
     if (owner == metadata::Owner::kCluster) out["deleted_topics"].append(name);
   }
   out["moved_groups"] = TextList(round.moved_groups);
-  if (overview.image->cluster_version() >= metadata::kLinkOwnersVersion)
-    out["offsets_lag_ms"] = round.lag_ms < 0 ? Json::Value() : Json::Int64{round.lag_ms};
+  out["offsets_lag_ms"] = round.lag_ms < 0 ? Json::Value() : Json::Int64{round.lag_ms};
   out["topics"] = out["read_only_topics"] = Json::arrayValue;
   LinkProgress total;
   for (const metadata::TopicPtr& topic : link::TopicsOf(*overview.image, link.name)) {

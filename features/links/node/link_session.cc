@@ -20,8 +20,7 @@ Status CallSource(const std::function<chr_status(chr_error*)>& call) {
 
 uint32_t PartsOf(const metadata::Link& link) {
   uint32_t parts = 0;
-  if (!link.groups.empty()) parts |= CHR_LINK_GROUPS;
-  if (!link.groups.empty() && link.marks_since >= 0) parts |= CHR_LINK_SHARE_GROUPS | CHR_LINK_GROUP_CONFIGS;
+  if (!link.groups.empty()) parts |= CHR_LINK_GROUPS | CHR_LINK_SHARE_GROUPS | CHR_LINK_GROUP_CONFIGS;
   if (link.acls) parts |= CHR_LINK_ACLS;
   if (link.failback) parts |= CHR_LINK_ORIGINS;
   return parts;

@@ -38,7 +38,7 @@ bool PlanAcls(const Round& round, Plan& plan) {
   if (const size_t count = std::erase_if(wanted, IsAboutCluster))
     notes.push_back(std::to_string(count) + " ACLs on the cluster itself are not copied");
   std::erase_if(wanted, [&](const metadata::Acl& acl) {
-    const Status fits = metadata::CheckLongNames(metadata::ChangeAcls{{acl}, {}}, round.image.cluster_version());
+    const Status fits = metadata::CheckLongNames(metadata::ChangeAcls{{acl}, {}});
     if (!fits.ok()) plan.remarks.problems.push_back(SubjectOf(acl) + " is not copied: " + fits.error().message);
     return !fits.ok();
   });
@@ -57,13 +57,10 @@ bool PlanAcls(const Round& round, Plan& plan) {
   const auto propose = [&plan](metadata::ClientCommand command) {
     plan.commands.emplace_back(metadata::ChangeClients{{std::move(command)}});
   };
-  if (round.image.cluster_version() >= metadata::kLinkOwnersVersion) {
-    const std::set<metadata::Acl>& claimed = metadata::ClaimsOf(round.image, round.link.name).acls;
-    for (const Acls& acls : PortionsOf(wanted, claimed))
-      propose(metadata::ChangeClaims{round.link.name, {}, {acls, {}}});
-    for (const Acls& acls : PortionsOf(claimed, wanted)) {
-      if (round.catalog.problems.empty()) propose(metadata::ChangeClaims{round.link.name, {}, {{}, acls}});
-    }
+  const std::set<metadata::Acl>& claimed = metadata::ClaimsOf(round.image, round.link.name).acls;
+  for (const Acls& acls : PortionsOf(wanted, claimed)) propose(metadata::ChangeClaims{round.link.name, {}, {acls, {}}});
+  for (const Acls& acls : PortionsOf(claimed, wanted)) {
+    if (round.catalog.problems.empty()) propose(metadata::ChangeClaims{round.link.name, {}, {{}, acls}});
   }
   const std::vector<Acls> missing = PortionsOf(wanted, here);
   for (const Acls& acls : missing) propose(metadata::ChangeAcls{acls, {}});

@@ -109,8 +109,8 @@ Result<std::vector<Entry>> Copy::OnFetched(const LocalLog& log, const Fetched& f
                  "the records that it keeps have transactions that the source no longer ends"};
   CopyState state = log.state.value_or(CopyState());
   // The first batch may begin before the source's start. The seed gives up these records once the copy has them.
-  if (!log.state && keep_rules_ && keep_rules_->lost_seed && first < fetched.start)
-    state.kept = Kept{fetched.start, now, keep_rules_->releases};
+  if (!log.state && keep_rules_.lost_seed && first < fetched.start)
+    state.kept = Kept{fetched.start, now, keep_rules_.releases};
   return PlanEntries(*std::move(batches), first, state, now);
 }
 
@@ -126,8 +126,8 @@ Result<std::vector<Entry>> Copy::OnSeeded(const Fetched& fetched, WallTime now) 
   const Offset first = std::clamp(ViewOf(batches->front()).base_offset(), log_.end, next_offset());
   CopyState state = log_.state.value_or(CopyState());
   // The source has deleted records that this cluster had not, and no other copy of them may be left.
-  if (!log_.state && keep_rules_ && fetched.start < source_start_)
-    state.kept = Kept{std::min(source_start_, fetched.end), now, keep_rules_->releases};
+  if (!log_.state && fetched.start < source_start_)
+    state.kept = Kept{std::min(source_start_, fetched.end), now, keep_rules_.releases};
   return PlanEntries(*std::move(batches), first, state, now);
 }
 
@@ -135,24 +135,22 @@ Result<std::vector<Entry>> Copy::OnSeeded(const Fetched& fetched, WallTime now) 
 std::optional<CopyState> Copy::KeepUnproven(const Fetched& fetched, WallTime now) const {
   const bool unproven = !watched_ && fetched.start >= log_.end && source_start_ < log_.end && log_.start < log_.end;
   if (CHRONIK_MUTANT(link_deletes_without_proof)) return std::nullopt;
-  if (!unproven || !keep_rules_ || !log_.state || log_.state->kept.value_or(Kept()).before == log_.end)
-    return std::nullopt;
+  if (!unproven || !log_.state || log_.state->kept.value_or(Kept()).before == log_.end) return std::nullopt;
   return CopyState{.offset = log_.end,
                    .epoch = log_.state->epoch,
                    .complete_at = log_.state->complete_at,
-                   .kept = Kept{log_.end, now, keep_rules_->releases}};
+                   .kept = Kept{log_.end, now, keep_rules_.releases}};
 }
 
 // Returns the state to store if the source has deleted further records of a protected topic.
 std::optional<CopyState> Copy::KeepProtected(const Fetched& fetched, WallTime now) const {
   const Offset before = std::min(fetched.start, log_.end);
-  if (!keep_rules_ || !keep_rules_->is_protected || !log_.state || before <= log_.start || StillKept())
-    return std::nullopt;
+  if (!keep_rules_.is_protected || !log_.state || before <= log_.start || StillKept()) return std::nullopt;
   return CopyState{.offset = log_.end,
                    .epoch = log_.state->epoch,
                    .complete_at = log_.state->complete_at,
                    .diverged = log_.state->diverged,
-                   .kept = Kept{before, now, keep_rules_->releases}};
+                   .kept = Kept{before, now, keep_rules_.releases}};
 }
 
 std::optional<Kept> Copy::StillKept() const {
@@ -163,23 +161,21 @@ std::optional<Kept> Copy::StillKept() const {
 // The offset up to which the log start may follow the source's. A protected topic gives up only records that have been
 // kept for retention.ms: retention, which the protection does not stop, would have deleted them too.
 Offset Copy::StartLimit(WallTime now) const {
-  const KeepRules rules = keep_rules_.value_or(KeepRules());
   const std::optional<Kept> kept = StillKept();
-  const bool expired = kept && rules.retention_ms >= 0 && (now - kept->since).count() > rules.retention_ms;
-  if (rules.is_protected && log_.start < log_.end) return kept && expired ? kept->before : log_.start;
-  return kept && !expired && rules.releases <= kept->release ? log_.start : kNoLimit;
+  const bool expired = kept && keep_rules_.retention_ms >= 0 && (now - kept->since).count() > keep_rules_.retention_ms;
+  if (keep_rules_.is_protected && log_.start < log_.end) return kept && expired ? kept->before : log_.start;
+  return kept && !expired && keep_rules_.releases <= kept->release ? log_.start : kNoLimit;
 }
 
 // A protected topic with retention always trails its source, which is nothing to report.
 Offset Copy::KeptBefore(WallTime now) const {
-  const KeepRules rules = keep_rules_.value_or(KeepRules());
   const std::optional<Kept> kept = StillKept();
-  return kept && Keeps(now) && !(rules.is_protected && rules.retention_ms >= 0) ? kept->before : Offset(-1);
+  return kept && Keeps(now) && !(keep_rules_.is_protected && keep_rules_.retention_ms >= 0) ? kept->before : Offset(-1);
 }
 
 std::optional<Missed> Copy::UnacceptedMissed() const {
   const std::optional<Missed> missed = log_.state ? log_.state->missed : std::nullopt;
-  return missed && keep_rules_ && keep_rules_->releases <= missed->release ? missed : std::nullopt;
+  return missed && keep_rules_.releases <= missed->release ? missed : std::nullopt;
 }
 
 // Offsets that the source deleted before the copy began are no loss. A gap may be planned twice, if only its state was
@@ -187,8 +183,8 @@ std::optional<Missed> Copy::UnacceptedMissed() const {
 std::optional<Missed> Copy::MissedUpTo(Offset first) const {
   if (!log_.state) return std::nullopt;
   const Offset from = std::max(log_.end, log_.state->missed.value_or(Missed()).before);
-  if (first <= from || !keep_rules_ || !keep_rules_->counts_missed) return log_.state->missed;
-  return Missed{UnacceptedMissed().value_or(Missed()).offsets + (first - from), first, keep_rules_->releases};
+  if (first <= from || !keep_rules_.counts_missed) return log_.state->missed;
+  return Missed{UnacceptedMissed().value_or(Missed()).offsets + (first - from), first, keep_rules_.releases};
 }
 
 std::vector<Entry> Copy::OnRefused(const Error& error) const {

@@ -36,8 +36,7 @@ class Copy {
   // A shorter delete.retention.ms is treated as this one.
   static constexpr std::chrono::minutes kTombstoneLifeMin{1};
 
-  // Without rules, as before cluster version 4, nothing is kept.
-  void SetKeepRules(std::optional<KeepRules> rules) { keep_rules_ = rules; }
+  void SetKeepRules(const KeepRules& rules) { keep_rules_ = rules; }
   void OnLog(LocalLog log, WallTime now);
   // Fills in all but the partition's name.
   Position Next(WallTime now);
@@ -88,7 +87,7 @@ class Copy {
   void NoteSourceEnd(Offset end);
 
   LocalLog log_;
-  std::optional<KeepRules> keep_rules_;
+  KeepRules keep_rules_;
   Position asked_;
   WallTime asked_at_;
   uint32_t max_bytes_ = kFetchBytesMax;

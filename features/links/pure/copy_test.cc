@@ -79,6 +79,7 @@ TEST_F(CopyTest, GapsAndEmptyMarkersBecomeEmptyBatches) {
 }
 
 TEST_F(CopyTest, ItFollowsALogStartInsideABatch) {
+  Fetch("", 0, 10);
   EXPECT_EQ(Fetch("", 31), "");
   EXPECT_EQ(Fetch(At(30), 31), "forget gap@10 start30 epoch-1 epoch3 data@30 ");
   EXPECT_EQ(std::pair(asked.offset.value, asked.epoch), std::pair(int64_t{31}, -1));
@@ -101,6 +102,7 @@ TEST_F(CopyTest, OffsetsThatTheSourceDeletedFirstAreReportedUntilTheyAreAccepted
 }
 
 TEST_F(CopyTest, NothingIsSkippedIfTheLogStartGoesBack) {
+  Fetch("", 0, 10);
   Fetch("", 30);
   EXPECT_EQ(Fetch(At(30), 0), "");
   EXPECT_EQ(Fetch(At(10), 0), "data@10 ");
@@ -237,7 +239,6 @@ TEST_F(CopyTest, RecordsThatWereDeletedUnseenStayUntilTheyAreReleased) {
   for (const KeepRules releasing : {KeepRules{.releases = 1}, KeepRules{.retention_ms = 1000}}) {
     log = original;
     copy = Copy();
-    copy.SetKeepRules(KeepRules());
     EXPECT_EQ(Fetch("", 30), "epoch3 ");
     Fetch("", 30);
     EXPECT_EQ(Fetch(At(30), 30), "forget gap@10 epoch3 data@30 ");
@@ -249,7 +250,6 @@ TEST_F(CopyTest, RecordsThatWereDeletedUnseenStayUntilTheyAreReleased) {
 }
 
 TEST_F(CopyTest, ADeletionThatWasWatchedIsFollowed) {
-  copy.SetKeepRules(KeepRules());
   Fetch("", 0, 10);
   EXPECT_EQ(Fetch("", 10, 10), "start10 epoch3 ");
 }

@@ -8,9 +8,6 @@
 namespace chronik::link {
 namespace {
 
-// Unchanged offsets are sent in every round, because they may have been deleted here. Coordinators before cluster
-// version 4 would write each one anew.
-constexpr std::chrono::seconds kUnmarkedOffsetRenewal{600};
 constexpr size_t kUnlistedGroupsMax = 5;
 
 // No offset passes the local end, or its group would skip new records after a forced promotion.
@@ -36,8 +33,6 @@ std::vector<groups::CopyOffsets::Partition> OffsetsToCopy(const Round& round, co
 }  // namespace
 
 std::set<std::string> OffsetPlanner::OnCatalog(const Round& round, const CopiedTopics& topics, Plan& plan) {
-  const bool renews = round.link.marks_since >= 0 || round.now >= renewal_;
-  if (renews) renewal_ = round.now + kUnmarkedOffsetRenewal;
   std::set<std::string> changed;
   std::map<std::string, Known> before = std::exchange(groups_, {});
   for (const auto& [group, offsets] : round.catalog.groups) {
@@ -46,15 +41,14 @@ std::set<std::string> OffsetPlanner::OnCatalog(const Round& round, const CopiedT
                                 OffsetsToCopy(round, topics, offsets, plan)};
     if (request.partitions.empty()) continue;
     Known& known = groups_[group] = std::move(before[group]);
-    bool due = renews;
     for (const groups::CopyOffsets::Partition& one : request.partitions) {
       groups::CopyOffsets::Partition& sent = known.sent[{one.topic_id, one.partition}];
       if (sent == one) continue;
       sent = {};  // a request that fails may still be carried out
-      due = true;
       changed.insert(one.topic);
     }
-    if (due) plan.offsets.push_back(std::move(request));
+    // Unchanged offsets are sent too, because they may have been deleted here.
+    plan.offsets.push_back(std::move(request));
   }
   std::erase_if(unlisted_, [&](const std::string& group) { return round.catalog.groups.contains(group); });
   for (const auto& [group, known] : before) {

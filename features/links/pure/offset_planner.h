@@ -39,7 +39,6 @@ class OffsetPlanner {
 
   std::map<std::string, Known> groups_;
   std::vector<std::string> unlisted_;  // the last few groups that have left the catalog
-  Instant renewal_;
 };
 
 }  // namespace chronik::link

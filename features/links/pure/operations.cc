@@ -42,8 +42,6 @@ Result<Commands> PlanPromotion(const metadata::Link& link, const Operation& oper
 Status PlanReturns(const metadata::Link& link, const Operation& operation, const metadata::MetadataImage& image,
                    Commands& commands) {
   if (operation.topics.empty() && !operation.accept_loss) return {};
-  CHRONIK_RETURN_IF_ERROR(metadata::RequireVersion(image.cluster_version(), metadata::kLinkOwnersVersion,
-                                                   "resuming with topics or accept_loss"));
   metadata::ChangeClaims claims{link.name};
   for (const std::string& name : operation.topics) {
     if (image.FindTopic(name)) return NotNow(link, "copies topic '" + name + "' anew only once it is deleted here");
@@ -77,10 +75,6 @@ Status CheckLinkSettings(const metadata::Link& link) {
 }
 
 Status CheckNewLink(const metadata::Link& link, const metadata::MetadataImage& image) {
-  CHRONIK_RETURN_IF_ERROR(metadata::RequireVersion(image.cluster_version(), metadata::kLinkVersion, "a link"));
-  if (link.failback)
-    CHRONIK_RETURN_IF_ERROR(
-        metadata::RequireVersion(image.cluster_version(), metadata::kLinkOwnersVersion, "a failback"));
   CHRONIK_RETURN_IF_ERROR(CheckLinkSettings(link));
   if (image.clients().links.size() >= kLinksMax)
     return NotNow(link, "is one too many: a cluster has at most " + std::to_string(kLinksMax));
@@ -88,8 +82,6 @@ Status CheckNewLink(const metadata::Link& link, const metadata::MetadataImage& i
 }
 
 Result<metadata::Link> LinkToUpdate(const std::string& name, const metadata::MetadataImage& image) {
-  CHRONIK_RETURN_IF_ERROR(
-      metadata::RequireVersion(image.cluster_version(), metadata::kLinkOwnersVersion, "updating a link"));
   const metadata::ConfigMap* const values = image.clients().links.Find(name);
   if (values == nullptr) return Error{ErrorCode::kNotFound, "there is no link '" + name + "'"};
   metadata::Link link = metadata::LinkOf(name, *values);

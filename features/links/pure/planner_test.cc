@@ -25,7 +25,7 @@ const std::vector kGroupConfigs{metadata::ConsumerGroupConfigs()};
 struct PlannerTest : testing::Test {
   PlannerTest() {
     metadata::ImageEditor editor(*image);
-    editor.SetClusterVersion(metadata::kLinkOwnersVersion);
+    editor.SetClusterVersion(metadata::kOldestClusterVersion);
     editor.PutTopic(
         std::make_shared<metadata::Topic>(metadata::Topic{TopicId{{1}},
                                                           "t",
@@ -74,10 +74,10 @@ struct PlannerTest : testing::Test {
   groups::CopyOffsetsReply reply;
 };
 
-TEST_F(PlannerTest, OffsetsAreCommittedWhenTheyChangeAndNeverPassTheCopy) {
+TEST_F(PlannerTest, OffsetsAreSentInEveryRoundAndNeverPassTheCopy) {
   committed = Offset(70);
   EXPECT_EQ(Round().offsets.at(0).partitions.at(0).offset, 50);
-  EXPECT_TRUE(Round().offsets.empty());
+  EXPECT_EQ(Round().offsets.at(0).partitions.at(0).offset, 50) << "it may have been deleted here";
   committed = Offset(5);
   EXPECT_EQ(Round().offsets.at(0).partitions.at(0).offset, 5);
 }

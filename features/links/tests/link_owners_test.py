@@ -9,9 +9,9 @@ import unittest
 
 import confluent_kafka
 
-from chronik_process import Chronikd, deadline_for
+from chronik_process import deadline_for
 from cluster_nodes import admin
-from link_pair import CONFIG, EARLIEST, PairTest, ask, bound, commit, committed
+from link_pair import EARLIEST, PairTest, ask, bound, commit, committed
 from links import QUICK, create, delete_records
 from secure_nodes import SecureNode
 from share_members import ACCEPT, REJECT, ShareMember
@@ -175,23 +175,6 @@ class Offsets(PairTest):
         reset_at_source(8)
         self.promote()
         self.assertEqual(start_here()["start_offset"], 5)
-
-
-class BeforeTheUpgrade(PairTest):
-    @staticmethod
-    def make_node():
-        return Chronikd(["--version-compat=3"], config=CONFIG)
-
-    def test_only_the_links_own_offsets_go_back(self):
-        topic, moved, reset = self.topic("t"), self.group, f"{self.name}-reset"
-        for group in (moved, reset):
-            commit(self.source, group, topic, 5)
-        self.start_link()
-        self.node.await_event(lambda: [committed(self.node, group, topic) for group in (moved, reset)] == [5, 5], 30, "offsets")
-        commit(self.node, moved, topic, 10)
-        commit(self.source, reset, topic, 2)
-        self.promote()
-        self.assertEqual([committed(self.node, group, topic) for group in (moved, reset)], [10, 2])
 
 
 class Acls(PairTest):

@@ -185,8 +185,6 @@ class Operations(TwoNodes):
         usable = ("--source", self.source.address, "--topics", ".*", "--exclude", "t")
         self.assertRegex(self.link(self.node, "check", *usable), "(?s)topics: u\n.*min.insync.replicas=2 is not copied")
         self.assertEqual(admin(self.node, "GET", "/v1/links"), (200, {"links": []}))
-        with Chronikd(["--version-compat=2"]) as old:
-            self.assertIn("needs cluster version 3", ctl(old, "link", "create", "move", *usable).stderr)
 
     def test_a_secured_source_is_read_with_few_rights_and_no_password_is_stored(self):
         source, password = self.enterContext(SecureNode(authorization=True)), "a-rare-passw0rd"

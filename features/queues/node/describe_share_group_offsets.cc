@@ -62,7 +62,6 @@ void HandleDescribeShareGroupOffsets(CallPtr call) {
   for (const AskedShareGroup& group : request.groups) {
     if (wanted.try_emplace(group.group_id, group).second) names.push_back(group.group_id);
   }
-  if (!AdmitShareGroups<DescribeShareGroupOffsetsResponse>(*call, names)) return;
   DescribeShareGroupOffsetsResponse response;
   auto requests = AllowedGroups(*call, kDescribeGroup, names, response.groups,
                                 [](const std::string& group) { return groups::ShareOffsets{group}; });

@@ -9,11 +9,6 @@
 
 namespace chronik::api {
 
-Status CheckShareVersion(const Call& call) {
-  return metadata::RequireVersion(call.broker.cluster.image()->cluster_version(), metadata::kShareVersion,
-                                  "a share group");
-}
-
 void ShareCall::AddBatch(const Partition& partition, int64_t first, int64_t last, const std::vector<int8_t>& types,
                          bool may_renew) {
   std::vector<share::Acknowledgement>& ranges = ranges_[partition];

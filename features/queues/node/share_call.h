@@ -17,18 +17,11 @@
 
 namespace chronik::api {
 
-// kUnsupportedVersion until the upgrade is finalized.
-Status CheckShareVersion(const Call& call);
-
 // False: `Response` was sent with the reason why the client cannot use this share group.
 template <class Response>
 bool AdmitShareRequest(Call& call, Permission permission, const std::string& group) {
   Response refusal;
-  const Status enabled = CheckShareVersion(call);
-  if (enabled.ok()) return call.Authorize(refusal, permission, group);
-  SetError(refusal, enabled.error());
-  call.Reply(refusal);
-  return false;
+  return call.Authorize(refusal, permission, group);
 }
 
 // A ShareFetch or a ShareAcknowledge, from its session to the commit of its acknowledgements.
@@ -117,19 +110,5 @@ class ShareCall {
   std::map<Partition, std::vector<share::Acknowledgement>> ranges_;
   std::map<Partition, Outcome> acknowledged_;
 };
-
-// For a response with an entry for each group. False: it was sent with the error of CheckShareVersion.
-template <class Response>
-bool AdmitShareGroups(Call& call, const std::vector<std::string>& names) {
-  const Status enabled = CheckShareVersion(call);
-  if (enabled.ok()) return true;
-  Response refusal;
-  for (const std::string& name : names) {
-    refusal.groups.emplace_back().group_id = name;
-    SetError(refusal.groups.back(), enabled.error());
-  }
-  call.Reply(refusal);
-  return false;
-}
 
 }  // namespace chronik::api

@@ -41,7 +41,7 @@ ShareGroupDescribeResponse::DescribedGroup DescribeShareGroup(const Call& call,
 
 void HandleShareGroupDescribe(CallPtr call) {
   protocol::ShareGroupDescribeRequest request;
-  if (!call->Decode(&request) || !AdmitShareGroups<ShareGroupDescribeResponse>(*call, request.group_ids)) return;
+  if (!call->Decode(&request)) return;
   ShareGroupDescribeResponse response;
   auto requests = AllowedGroups(*call, kDescribeGroup, Distinct(request.group_ids), response.groups,
                                 [](const std::string& group) { return groups::ShareGroupDescribe{group}; });

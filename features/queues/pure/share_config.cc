@@ -33,8 +33,6 @@ constexpr ConfigKey kWaitKey = ShareOption(
     "auto|true|false");
 // An application that has such a topic may come from Kafka, and rely on its queue going on.
 constexpr std::string_view kKafkaLetterPrefix = "dlq.";
-// The records always wait until the config exists that makes them do so.
-constexpr ClusterVersion kLetterWaitVersion = 5;
 constexpr ConfigKey kResetKey = ShareOption("share.auto.offset.reset", ConfigType::kString, "latest",
                                             "Where the group begins: latest, earliest or by_duration:PnDTnHnMnS.");
 constexpr ConfigKey kIsolationKey =
@@ -133,20 +131,10 @@ std::span<const ConfigKey> ShareConfigKeys() { return kShareKeys; }
 
 bool IsShareConfig(std::string_view name) { return std::ranges::count(kShareKeys, name, &ConfigKey::name) != 0; }
 
-ClusterVersion VersionOfShareConfig(std::string_view name) {
-  if (name == kShareAssignmentKey.name || name == kOffloadKey.name) return kAssignorConfigsVersion;
-  if (name == kWaitKey.name) return kLetterWaitVersion;
-  if (name == kOrderingKey.name) return kKeyOrderVersion;
-  const bool pauses = name == kBackoffKey.name || name == kBackoffMaxKey.name || name == kDelayKey.name;
-  return pauses ? kGapVersion : kShareVersion;
-}
-
-Status CheckShareConfig(std::string_view name, std::string_view value, ClusterVersion version) {
+Status CheckShareConfig(std::string_view name, std::string_view value) {
   const auto refuse = [&](const char* why) {
     return Error{ErrorCode::kInvalidConfig, std::string(name) + " cannot be '" + std::string(value) + "': " + why};
   };
-  if (const Status allowed = RequireVersion(version, VersionOfShareConfig(name), name); !allowed.ok())
-    return Error{ErrorCode::kInvalidConfig, allowed.error().message};
   if (name == kResetKey.name && value != "latest" && !ParseStartAge(value))
     return refuse("it is latest, earliest, or an age such as by_duration:P1DT12H");
   if (name == kDeadLetterKey.name && (value.starts_with("__") || value.size() > kMaxTopicNameBytes))
@@ -156,10 +144,7 @@ Status CheckShareConfig(std::string_view name, std::string_view value, ClusterVe
 
 ShareSettings ShareSettingsOf(const MetadataImage& image, const ConfigMap& static_configs, std::string_view group) {
   const ConfigMap* const configs = image.clients().group_configs.Find(group);
-  ShareSettings settings =
-      configs != nullptr ? ParseShareSettings(*configs, static_configs) : ParseShareSettings({}, static_configs);
-  if (image.cluster_version() < kLetterWaitVersion) settings.waits_for_dead_letter_topic = true;
-  return settings;
+  return configs != nullptr ? ParseShareSettings(*configs, static_configs) : ParseShareSettings({}, static_configs);
 }
 
 bool TakesDeadLetters(const Topic& topic) {

@@ -14,8 +14,6 @@
 
 namespace chronik::metadata {
 
-inline constexpr ClusterVersion kKeyOrderVersion = 5;  // older leaders would ignore share.ordering
-
 struct ShareSettings {
   using Milliseconds = std::chrono::milliseconds;
 
@@ -39,10 +37,8 @@ struct ShareSettings {
 
 std::span<const ConfigKey> ShareConfigKeys();
 bool IsShareConfig(std::string_view name);
-// The cluster version from which a share config can be set.
-ClusterVersion VersionOfShareConfig(std::string_view name);
 // The checks that go beyond the key's type and range.
-Status CheckShareConfig(std::string_view name, std::string_view value, ClusterVersion version);
+Status CheckShareConfig(std::string_view name, std::string_view value);
 ShareSettings ShareSettingsOf(const MetadataImage& image, const ConfigMap& static_configs, std::string_view group);
 bool TakesDeadLetters(const Topic& topic);
 

@@ -219,12 +219,8 @@ class KeyOrder(ClusterTest):
         self.configure({"share.ordering": "none"})
         self.assertEqual(offsets_of(member.fetch()), [2, 3])
 
-    def test_the_config_needs_a_known_value_and_the_upgrade(self):
-        self.start_node("--version-compat=4")
-        self.assertIn("needs cluster version 5", configure(self.ask, "g", {"share.ordering": "key"})["error_message"])
-        self.node.args.remove("--version-compat=4")
-        self.node.restart()
-        self.run_ctl(self.node, "cluster", "upgrade", "finalize")
+    def test_the_config_needs_a_known_value(self):
+        self.start_node()
         self.assertIn("keys", configure(self.ask, "g", {"share.ordering": "keys"})["error_message"])
         self.configure({"share.ordering": "key"})
 

@@ -7,7 +7,6 @@ Method: single requests to real brokers. The swarm covers faults, and interop_qu
 import itertools
 import json
 import shutil
-import tempfile
 import time
 import unittest
 
@@ -17,12 +16,10 @@ from chronik_process import Chronikd, deadline_for, wait_until
 from cluster_nodes import Cluster, ClusterTest, admin, await_healthy, ctl
 from cluster.storage_test import give_stores
 from differential.wire import Connection
-from links import send
 from record_batches import Record, make_batch
 from share_members import ACCEPT, REJECT, RELEASE, RENEW, ShareMember, configure, partitions_of
 
 INVALID_RECORD_STATE = 121
-EARLIEST_LOCAL = -4
 
 
 class Queues(ClusterTest):
@@ -90,32 +87,6 @@ class Queues(ClusterTest):
                 self.run_ctl(self.node, "group", "delete", "g")
             self.node.restart()
 
-    def test_acknowledgements_that_were_tiered_before_the_upgrade_push_out_no_job(self):
-        sink = self.enterContext(tempfile.TemporaryDirectory())
-        self.start("--version-compat=3", more='[broker]\nlog_retention_check_interval = "1s"\n[archive]\nmax_delay = "1s"\n'
-                   f'[plugins.snapshot_sink]\nplugin = "snapshot_local"\ndirectory = "{sink}"\n')
-        self.run_ctl(self.node, "topic", "config", "set", "t", "remote.storage.enable=true", "local.retention.bytes=0")
-        member = self.member().join()
-        self.produce(200)  # about 4 kB
-        self.node.await_event(lambda: self.log_start(EARLIEST_LOCAL) == 200, 60, "the jobs are tiered")
-        member.fetch()
-        for offset in range(0, 200, 2):
-            self.assertEqual(member.acknowledge((offset, offset, ACCEPT)), 0)
-        self.produce(1)
-        self.node.await_event(lambda: self.log_start(EARLIEST_LOCAL) == 201, 60, "the acknowledgements are tiered")
-        self.node.args.remove("--version-compat=3")
-        self.node.restart()
-        self.run_ctl(self.node, "cluster", "upgrade", "finalize")
-        self.run_ctl(self.node, "topic", "config", "set", "t", "retention.bytes=6000", "retention.exact=true")
-        self.create("clock")
-        self.run_ctl(self.node, "topic", "config", "set", "clock", "retention.ms=1ms")
-        for checks in (1, 2):
-            send(self.node.address, "clock", [b"x"])
-            self.node.await_event(lambda checks=checks: self.log_start(topic="clock") == checks, 30, "a retention check")
-        self.assertEqual(self.log_start(), 0)
-        self.produce(400)
-        self.node.await_event(lambda: self.log_start() == 201, 30, "newer records have reached the limit")
-
     def test_renewals_do_not_grow_the_log(self):
         self.start()
         member = self.member().join()
@@ -176,11 +147,6 @@ class Queues(ClusterTest):
         self.assertEqual(member.fetch((0, 0, ACCEPT), max_wait_ms=0), [])
         self.queue("config", "set", "g", "share.delivery.delay.ms=300")
         self.assertEqual(member.fetch(), [(1, 1, 1)])
-
-    def test_pauses_wait_for_the_upgrade(self):
-        self.start("--version-compat=3")
-        for name in ("share.retry.backoff.ms", "share.retry.backoff.max.ms", "share.delivery.delay.ms"):
-            self.assertIn("needs cluster version 4", configure(self.ask, "g", {name: 1})["error_message"])
 
     def test_an_error_names_no_leader_and_no_bytes_means_no_records(self):
         self.start()
@@ -456,30 +422,21 @@ class Queues(ClusterTest):
         self.await_figures(lag=0, locks=0)
 
     def test_a_client_hears_of_each_limit(self):
-        self.start("--version-compat=4", more='[broker]\nmemory_budget = "64MiB"\n')  # with a lower limit on the groups
-        members = [self.member(group=str(i)).join() for i in range(100)]
+        self.start(more='[broker]\nmemory_budget = "64MiB"\n')
+        crowd = self.member()
+        for step in (crowd.beat, crowd.join):
+            for i in range(1000):
+                crowd.who["group_id"] = str(i)
+                step()
         late = self.member()
-        self.node.await_event(lambda: "at most 100 share groups" in str(late.beat()), 30, "the refusal")
-        members[0].beat(-1)
-        self.run_ctl(self.node, "group", "delete", "0")
+        self.node.await_event(lambda: "at most 1000 share groups" in str(late.beat()), 30, "the refusal")
+        crowd.beat(-1)
+        self.run_ctl(self.node, "group", "delete", "999")
         late.join()
         opened = [late.ask("ShareFetch", 2, group_id="g", member_id=str(i)) for i in range(1100)]
         self.assertEqual((opened[0]["error_code"], opened[-1]["error_code"]), (0, 133))
         late.close()
         self.node.await_event(lambda: late.ask("ShareFetch", 2, **late.who)["error_code"] == 0, 30, "room")
-
-    def test_share_groups_wait_for_the_upgrade(self):
-        self.start("--version-compat=2")
-        member = self.member()
-        member.fetch()
-        for response in (member.beat(), member.response, configure(self.ask, "g", {"share.isolation.level": "read_committed"})):
-            self.assertIn("needs cluster version 3", response["error_message"])
-        self.node.args.remove("--version-compat=2")
-        self.node.restart()
-        self.run_ctl(self.node, "cluster", "upgrade", "finalize")
-        member = self.member().join()
-        self.produce(1)
-        self.assertEqual(member.fetch(), [(0, 0, 1)])
 
 
 if __name__ == "__main__":

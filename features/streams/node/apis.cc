@@ -18,8 +18,7 @@ void AddStreamsApis(const streams::StreamsService& service, Rows& rows) {
 Status CheckStreamsEnabled(const Call& call) {
   if (!call.broker.cluster.settings().groups.streams_protocol)
     return Error{ErrorCode::kUnsupportedVersion, "streams groups are turned off (streams.enabled)"};
-  return metadata::RequireVersion(call.broker.cluster.image()->cluster_version(), streams::kStreamsVersion,
-                                  "a streams group");
+  return {};
 }
 
 }  // namespace chronik::api

@@ -11,7 +11,7 @@ namespace chronik::api {
 // `service` outlives the rows.
 void AddStreamsApis(const streams::StreamsService& service, Rows& rows);
 
-// kUnsupportedVersion if streams groups are turned off, or until the upgrade is finalized.
+// kUnsupportedVersion if streams groups are turned off.
 Status CheckStreamsEnabled(const Call& call);
 
 void HandleStreamsGroupHeartbeat(const streams::Options& options, CallPtr call);

@@ -25,9 +25,7 @@ constexpr const char* kTaskOffsetInterval = "streams.task.offset.interval.ms";
 constexpr double kLongestMs = 1'800'000;
 constexpr double kLongestHeartbeatMs = 30'000;  // below the session timeout with which a new coordinator starts
 
-Status CheckConfig(std::string_view name, std::string_view value, metadata::ClusterVersion version) {
-  const Status known = metadata::RequireVersion(version, kStreamsVersion, name);
-  if (!known.ok()) return Error{ErrorCode::kInvalidConfig, known.error().message};
+Status CheckConfig(std::string_view name, std::string_view value) {
   if (name != kRackTags) return {};
   if (std::ranges::count(value, ',') == std::ranges::count(metadata::ChangeConfigList("", value, false), ','))
     return {};

@@ -13,7 +13,6 @@
 
 namespace chronik::streams {
 
-inline constexpr metadata::ClusterVersion kStreamsVersion = 5;  // older nodes would drop the records of these groups
 inline constexpr const char* kAssignorName = "sticky";
 
 using GroupSettings = Options;

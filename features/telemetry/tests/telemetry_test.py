@@ -107,11 +107,6 @@ class Subscriptions(TelemetryTest):
             self.assertIn(self.alter("s", configs), (INVALID_CONFIG, INVALID_REQUEST), configs)
         self.assertEqual(self.listed(), {})
 
-    def test_they_need_cluster_version_4(self):
-        self.start(Chronikd(args=["--version-compat=3"]))
-        self.assertEqual(self.alter("s", {"metrics": "*"}), INVALID_CONFIG)
-        self.assertIn("version 4", ctl(self.node, "telemetry", "set", "s", "--metrics", "*").stderr)
-
     def test_they_need_acls_and_are_audited_but_a_push_needs_only_a_login(self):
         collector = self.enterContext(Collector())
         self.start(SecureNode(authorization=True, more=collector.config()))

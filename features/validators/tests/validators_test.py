@@ -87,9 +87,6 @@ class Validators(ClusterTest):
                 self.assertEqual(answer["error_code"], INVALID_CONFIG)
                 self.assertIn("'no such'", answer["error_message"])
 
-    def test_older_nodes_could_not_honour_it(self):
-        self.assertIn("cluster version 4", self.start("--version-compat=3")["error_message"])
-
     def start_without_the_validator(self):
         self.start()
         (config,) = self.node.root.glob("*.toml")
