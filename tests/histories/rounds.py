@@ -141,8 +141,8 @@ class Round:
             yield
         self.faults.begin("finalize", "the upgrade")
         self.require(lambda: order[0].ask("/v1/cluster/upgrade/finalize", "POST"), "the upgrade is not finalized")
-        self.require(lambda: all((node.ask("/v1/cluster") or {}).get("cluster_version", 0) > 1 for node in order),
-                     "a node stays at cluster version 1")
+        self.require(lambda: all((node.ask("/v1/cluster") or {}).get("cluster_version", 0) > 5 for node in order),
+                     "a node stays at the cluster version of the release")
         self.faults.effects["upgrades finalized"] += 1
 
     def require(self, condition, failure):

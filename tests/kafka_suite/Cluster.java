@@ -185,7 +185,6 @@ final class Cluster {
     private void launch() throws Exception {
       Path file = Files.writeString(dir.resolve(id + ".toml"), toml());
       var command = new ArrayList<>(List.of(System.getProperty("shim.chronikd"), "--config", file.toString()));
-      if (config.originals().get("shim.version") instanceof String version) command.add("--version-compat=" + version);
       process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(dir.resolve(id + ".log").toFile())

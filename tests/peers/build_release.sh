@@ -7,7 +7,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
-readonly wanted=${1:-e8fb092} skipped=77
+readonly wanted=${1:-d3e63397} skipped=77
 readonly folder=${CHRONIK_PEERS:-${XDG_CACHE_HOME:-$HOME/.cache}/chronik-peers}
 
 if ! commit=$(git rev-parse --quiet --verify "$wanted^{commit}" 2>/dev/null); then
@@ -22,12 +22,10 @@ readonly installed=$folder/chronik-${commit:0:12}
 # The unity batches are those of the release's own preset: in larger ones, file-local names collide.
 build() { # scratch folder
   local flags="-O0 -w -ffile-prefix-map=$1/source=." plugins
-  local unity=(-DCMAKE_UNITY_BUILD=ON -DCMAKE_UNITY_BUILD_BATCH_SIZE=10)
-  if git cat-file -e "$commit:cmake/Compiler.cmake" 2>/dev/null; then unity=(-DCHRONIK_UNITY_SIZE=100); fi  # since 0.4.0
   mkdir "$1/source" &&
     git archive "$commit" | tar -x -C "$1/source" &&
     cmake -S "$1/source" -B "$1/build" -G Ninja -DCMAKE_BUILD_TYPE=Peer -DCMAKE_C_FLAGS_PEER="$flags" \
-      -DCMAKE_CXX_FLAGS_PEER="$flags" -DCHRONIK_TESTS=OFF -DCHRONIK_CCACHE=OFF -DCMAKE_POLICY_VERSION_MINIMUM=3.10 "${unity[@]}" &&
+      -DCMAKE_CXX_FLAGS_PEER="$flags" -DCHRONIK_TESTS=OFF -DCHRONIK_CCACHE=OFF -DCMAKE_POLICY_VERSION_MINIMUM=3.10 -DCHRONIK_UNITY_SIZE=100 &&
     mapfile -t plugins < <(cd "$1/source" && grep -L '^project(' plugins/*/CMakeLists.txt | xargs dirname) &&
     cmake --build "$1/build" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" \
       --target chronikd tools/all "${plugins[@]/%//all}" &&

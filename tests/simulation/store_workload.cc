@@ -95,9 +95,7 @@ bool StoreWorkload::Round(Duration duration, End end, UniqueFunction<void()> beg
   scheduler_.RunBlocking(node.process, "start", [&] {
     if (const Status attached = node.log.Attach(node.store.table(), node.store.self()); !attached.ok())
       return Fail(attached.error().message);
-    // The first runs are before the upgrades.
-    if (rounds_ > 1)
-      node.log.SetClusterVersion(rounds_ > 2 ? metadata::kNewestClusterVersion : metadata::kWriteOnceVersion);
+    node.log.SetClusterVersion(metadata::kNewestClusterVersion);
     if (const Status started = node.store.Start(node.log.sink()); !started.ok())
       return Refused(started.error().message);
     Verify(node);

@@ -1,14 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Tools that set group configs, log levels, quotas and credentials, and queues at the limits of a default Kafka."""
 
-import contextlib
 
 import confluent_kafka
 from admin_stories import admin_client
-from brokers import KafkaBrokers
 from catalog import story
 from confluent_kafka import admin
-from control import GROUP, Control, config_list
+from control import GROUP, config_list
 from members import KIP_848, Group
 from queue_stories import Worker
 from readers import Librdkafka, summary
@@ -16,7 +14,6 @@ from security_stories import MECHANISMS, PASSWORD, add_user, allow
 from waiting import DEADLINE, until
 from writers import Writer, settings_of
 
-from chronik_process import Chronikd
 
 LOGGER = 8  # a type of config resource
 LOGGERS = ("kafka.authorizer.logger", "kafka.request.logger", "org.apache.kafka.controller",
@@ -164,35 +161,3 @@ def dead_letters(s):
     s.note("the topic exists", bool(s.control.partitions(letters)))
     if state == "enabled":
         until(lambda: s.control.offset(letters, -1) >= len(jobs), "the letters")
-
-
-@contextlib.contextmanager
-def broker_without(s, feature, cluster_version):
-    """Yields the address of a further broker, of the kind that the story plays on. Kafka's `feature` is off, and chronik
-    runs the `cluster_version` that lacks it."""
-    if s.of_kafka:
-        with Chronikd([f"--version-compat={cluster_version}"]) as node:
-            yield node.address
-        return
-    with KafkaBrokers(1) as kafka, contextlib.closing(Control(kafka.addresses)) as control:
-        downgrade = {"feature": feature, "max_version_level": 0, "upgrade_type": 2}
-        assert control.ask(1, "UpdateFeatures", 2, feature_updates=[downgrade], timeout_ms=DEADLINE * 1000)["error_code"] == 0
-        control.create("barrier", [[1]], {})  # Kafka applies the earlier changes before it shows a later topic
-        yield kafka.addresses[1]
-
-
-@story(nodes=(1,))
-def queue_before_upgrade(s):
-    """A worker starts before its cluster has share groups, and fails."""
-    with broker_without(s, "share.version", 2) as address, contextlib.closing(Control({1: address})) as control:
-        control.create("jobs", [[1]], {})
-        worker = confluent_kafka.ShareConsumer(settings_of(s) | {"bootstrap.servers": address, "group.id": "workers"})
-        worker.subscribe(["jobs"])
-
-        def failure():
-            try:
-                return next((job.error().name() for job in worker.poll(0.3) if job.error()), None)
-            except confluent_kafka.KafkaException as error:
-                return error.args[0].name()
-        s.note("error of the worker", until(failure, "an error", 0))
-        s.note("error of a tool", control.ask(1, "ShareGroupDescribe", 1, group_ids=["workers"])["groups"][0]["error_code"])

@@ -5,9 +5,13 @@ import concurrent.futures
 import contextlib
 import threading
 
+from brokers import KafkaBrokers
 from catalog import story
-from operator_stories import broker_without
+from control import Control
+from waiting import DEADLINE
 from word_count import PARTITIONS, WordCount
+
+from chronik_process import Chronikd
 
 
 @contextlib.contextmanager
@@ -115,10 +119,24 @@ def changed_topology(s):
         s.note("errors", sorted(application.errors))
 
 
+@contextlib.contextmanager
+def broker_without_streams(s):
+    """Yields the address of a further broker, of the kind that the story plays on."""
+    if s.of_kafka:
+        with Chronikd(env={"CHRONIK_STREAMS_ENABLED": "false"}) as node:
+            yield node.address
+        return
+    with KafkaBrokers(1) as kafka, contextlib.closing(Control(kafka.addresses)) as control:
+        downgrade = {"feature": "streams.version", "max_version_level": 0, "upgrade_type": 2}
+        assert control.ask(1, "UpdateFeatures", 2, feature_updates=[downgrade], timeout_ms=DEADLINE * 1000)["error_code"] == 0
+        control.create("barrier", [[1]], {})  # Kafka applies the earlier changes before it shows a later topic
+        yield kafka.addresses[1]
+
+
 @story(nodes=(1,))
-def streams_before_upgrade(s):
-    """An application starts before its cluster has streams groups, and fails."""
-    with broker_without(s, "streams.version", 4) as address, WordCount(s) as application:
+def streams_turned_off(s):
+    """An application starts in a cluster without streams groups, and fails."""
+    with broker_without_streams(s) as address, WordCount(s) as application:
         application.bootstrap = address
         application.start("a")
         s.note("error of the application", application.instances["a"].await_error())

@@ -205,8 +205,6 @@ std::string Archive::WhyIncomplete(GroupId group, std::set<std::string>& named) 
 
 std::string Archive::WhyNotSettled() {
   Check();
-  if (image_->cluster_version() < metadata::kArchiveVersion)
-    return bucket_.empty() ? "" : "a cluster of version 1 has written to the sink";
   std::set<std::string> named;
   for (const auto& [group, manifest] : committed_) {
     if (std::string why = WhyIncomplete(group, named); !why.empty()) return why;

@@ -129,7 +129,7 @@ std::string Oracle::WhyUnbalanced(bool may_stay_uneven) {
         [](const Status*) {});
     return "partitions are pinned";
   }
-  if (state == "balanced" || state == "needs_upgrade" || (state == "blocked" && may_stay_uneven)) return {};
+  if (state == "balanced" || (state == "blocked" && may_stay_uneven)) return {};
   return "the balancer is " + state + (report->obstacles.empty() ? "" : ": " + report->obstacles.front().message);
 }
 

@@ -25,7 +25,7 @@ class Simulation {
         workload_(cluster_, Limits(options)),
         oracle_(cluster_),
         formation_(cluster_, [this](const auto& condition) { return Until(condition); }),
-        upgrade_(cluster_, BeginsOld(options) ? metadata::kFirstClusterVersion : metadata::kNewestClusterVersion),
+        upgrade_(cluster_, BeginsOld(options) ? metadata::kOldestClusterVersion : metadata::kNewestClusterVersion),
         copies_(cluster_, IsStrict(options)),
         faults_(cluster_, oracle_, upgrade_, copies_, FaultsOf(options), MayLoseDisks(options)) {
     cluster_.AdjustSettings([this](model::Settings& settings) { Adjust(settings); });
@@ -143,7 +143,7 @@ class Simulation {
     return Until([this](std::string* why) {
       const metadata::ImagePtr image = cluster_.NewestImage();
       if (!cluster_.Settled(why)) return false;
-      if (image->balancer_paused() || image->cluster_version() < metadata::kSelfManagingVersion) return true;
+      if (image->balancer_paused()) return true;
       broker::Command(cluster_.serving(0)->broker(), &balancer::Balancer::SetPaused, true, std::chrono::seconds(1),
                       [](const Status&) {});
       *why = "the balancer is not paused";

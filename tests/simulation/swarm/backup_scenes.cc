@@ -119,10 +119,6 @@ void Purge(World& world, const metadata::KeptTopic& kept) {
 }  // namespace
 
 void Undelete(World& world, Traffic& traffic) {
-  if (!std::exchange(world.keeps_deleted, true)) {
-    for (size_t slot = 0; slot < world.cluster.size(); ++slot) Restart(world, slot);
-    FinishUpgrade(world);
-  }
   const metadata::TopicPtr topic = CreateExtraTopic(world, 2, -1);
   traffic.Start();
   world.client.Sleep(world.random().Between(500ms, 3s));

@@ -39,7 +39,7 @@ void CorruptOnlyCopy(World& world, Traffic& traffic) {
   while (!FlipBitInSegment(world, 0, "/groups/" + std::to_string(ref.group.value) + "-")) traffic.RunFor(1s);
   ForgetTopic(world, ref.topic);
   Restart(world, 0);
-  if (!world.keeps_deleted) return;
+  if (!world.Has(Feature::kUndelete)) return;
   // The archive cannot keep the corrupt records, so only an operator who accepts that can delete them.
   world.client.Await("a topic is not deleted, although the loss is accepted", [&] {
     const metadata::ImagePtr image = world.cluster.NewestImage();

@@ -24,7 +24,7 @@ enum class Feature : uint8_t {
   kTiering,
   kBalancer,
   kDatacenters,
-  kVersions,    // begins at an older cluster version, and is upgraded among the faults
+  kVersions,    // begins at the oldest cluster version, and is upgraded among the faults
   kMinInsync,   // a topic needs all its replicas
   kStores,      // three on each node, between which replicas move
   kQueues,      // a share group consumes all topics

@@ -80,13 +80,8 @@ void ExpectSetAside(World& world, Traffic& traffic, const std::vector<std::strin
   }
 }
 
-bool HasLease(World& world) {
-  return world.Has(Feature::kArchive) &&
-         world.cluster.NewestImage()->cluster_version() >= metadata::kArchiveLeaseVersion;
-}
-
 void AwaitRenewal(World& world) {
-  if (!HasLease(world)) return;
+  if (!world.Has(Feature::kArchive)) return;
   const auto renewals = [&] { return world.cluster.NewestImage()->archive_lease().renewals; };
   world.client.Await("the lease is not renewed", [&, before = renewals()] { return renewals() > before + 1; });
 }
@@ -160,21 +155,21 @@ size_t WriteToArchive(World& world, const ScratchTopic& topic) {
 // Without a lease, a copy is recognized only by what the original has archived since. A young one is started before the
 // original has renewed the lease, and may upload for a moment. The original then has to take its archive back.
 void SecondCopy(World& world, Traffic& traffic) {
-  const bool young = HasLease(world) && world.random().OneIn(3);
+  const bool young = world.Has(Feature::kArchive) && world.random().OneIn(3);
   AwaitRenewal(world);
   const Disks disks = CopyDisks(world, !young && world.random().OneIn(2));
   if (!young) {
-    if (!HasLease(world) || world.random().OneIn(2)) traffic.RunFor(1s);
+    if (!world.Has(Feature::kArchive) || world.random().OneIn(2)) traffic.RunFor(1s);
     AwaitArchived(world);
     AwaitRenewal(world);
   }
   Client& copy = world.AddCluster(disks.size(), world.bucket);
   StartOn(copy.cluster(), disks);
   copy.AwaitSettled();
-  if (HasLease(world)) DeleteOn(copy, world.Partitions());
+  if (world.Has(Feature::kArchive)) DeleteOn(copy, world.Partitions());
   world.client.Sleep(kSweepTime);
   copy.cluster().Stop();
-  if (young || !HasLease(world)) TakeOver(world);
+  if (young || !world.Has(Feature::kArchive)) TakeOver(world);
 }
 
 // As the manual says: the operator keeps the backup, and takes the archive over.
@@ -195,7 +190,7 @@ void ForcedRecovery(World& world, Traffic& traffic) {
   const Reader reader(world, missed.name(), Offset(kMissedRecords + 100));
   const auto partitions = GatherOnFirstNode(world);
   PowerOff(world, 0);
-  const size_t archived = HasLease(world) ? WriteToArchive(world, missed) : 0;
+  const size_t archived = world.Has(Feature::kArchive) ? WriteToArchive(world, missed) : 0;
   const std::vector<std::string> chunks = AbandonBranch(world, traffic);
   world.cluster.StartLater(0, 10ms);
   const auto recover = [&](const auto& ask) {

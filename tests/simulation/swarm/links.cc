@@ -119,11 +119,7 @@ std::vector<SourceLog> TruncateSource(World& world) {
 }  // namespace
 
 void CreateLink(World& world) {
-  if (!world.Has(Feature::kLinks) || world.has_link ||
-      world.cluster.NewestImage()->cluster_version() < metadata::kLinkVersion)
-    return;
-  // An offset from before the upgrade has no known owner, so the link only raises it.
-  world.source.resets_offsets = world.cluster.NewestImage()->cluster_version() >= metadata::kLinkOwnersVersion;
+  if (!world.Has(Feature::kLinks) || world.has_link) return;
   for (uint64_t left = world.random().Below(100); left > 0; --left) world.source.Change();
   const metadata::Link link{.name = kLinkName, .source = "source:1", .topics = ".*", .groups = ".*"};
   world.client.Await("the link is not created", [&] {

@@ -7,7 +7,6 @@
 
 namespace chronik::sim::swarm {
 
-// Does nothing before the cluster version allows it.
 void CreateLink(World& world);
 // The copy catches up, and every replica has the source's batches.
 void AuditLink(World& world);

@@ -156,11 +156,7 @@ bool Move(World& world, const Ledger::Partition& partition) {
     const bool begun = set(true);
     client.Sleep(1s);
     // An attempt that has failed may have taken effect.
-    const auto has_ended = [&] {
-      const metadata::ImagePtr image = world.cluster.NewestImage();
-      return (!begun && image && image->cluster_version() < metadata::kSelfManagingVersion) || set(false);
-    };
-    return client.Poll(60s, has_ended) && begun;
+    return client.Poll(60s, [&] { return set(false); }) && begun;
   }
   model::PartitionMove move{partition.ref.topic, partition.ref.partition, std::vector<NodeId>()};
   for (size_t i = 0; i < 3; ++i) move.replicas->emplace_back((first + i) % world.cluster.size() + 1);

@@ -14,7 +14,7 @@ inline constexpr const char* kTieredTopic = "tiered";
 void CreateTopics(World& world);
 // Creates a topic with some of the run's features, and returns it. -1 replicas are the default.
 metadata::TopicPtr CreateExtraTopic(World& world, int32_t partitions, int16_t replicas);
-// This needs cluster version 2. One attempt; returns whether it has succeeded, as the next three do.
+// One attempt; returns whether it has succeeded, as the next three do.
 bool SetDurability(World& world, const std::string& topic, const std::string& durability);
 bool EnableTiering(World& world, const std::string& topic);
 bool KeepTieredRecordsOnDisk(World& world, const std::string& topic);

@@ -28,8 +28,7 @@ bool IsBadJob(const KeyOrderOracle::Job& job) { return job.value.ends_with('7');
 
 }  // namespace
 
-bool OrderedQueue::Create() {
-  if (world_.cluster.NewestImage()->cluster_version() < metadata::kKeyOrderVersion) return false;
+void OrderedQueue::Create() {
   const model::NewTopic topic{
       kOrdered, 1, -1, {}, {{"retention.ms", "-1"}, {"message.timestamp.type", "LogAppendTime"}}};
   Random& random = world_.random();
@@ -45,7 +44,6 @@ bool OrderedQueue::Create() {
                                               {"errors.deadletterqueue.topic.name", kOrderedLetters}}};
   const metadata::TopicPtr created = CreateWithGroupConfigs(world_, topic, configs);
   ref_ = {created->id, PartitionId(0), created->partitions.front().group};
-  return true;
 }
 
 void OrderedQueue::Produce() {

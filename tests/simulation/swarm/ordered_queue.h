@@ -19,8 +19,7 @@ class OrderedQueue {
 
   explicit OrderedQueue(World& world) : world_(world), client_(world.client) {}
 
-  // False if the cluster version has no key order.
-  bool Create();
+  void Create();
   // Each sends a few requests, any of which may fail.
   void Produce();
   void Work(int worker);

@@ -158,9 +158,7 @@ metadata::TopicPtr CreateWithGroupConfigs(World& world, const model::NewTopic& t
 }
 
 void CreateQueues(World& world) {
-  if (!world.Has(Feature::kQueues) || world.ledger.has_queues ||
-      world.cluster.NewestImage()->cluster_version() < metadata::kShareVersion)
-    return;
+  if (!world.Has(Feature::kQueues) || world.ledger.has_queues) return;
   const model::NewTopic topic{
       kLettersTopic,
       1,
@@ -177,8 +175,7 @@ void CreateQueues(World& world) {
        {"errors.deadletterqueue.topic.name", kLettersTopic},
        {"errors.deadletterqueue.copy.record.enable", world.random().OneIn(2) ? "true" : "false"}}};
   // OrderedQueue judges the order. Here the window meets transactions, compaction, retention and tiers.
-  if (world.cluster.NewestImage()->cluster_version() >= metadata::kKeyOrderVersion && world.random().OneIn(3))
-    configs.configs["share.ordering"] = "key";
+  if (world.random().OneIn(3)) configs.configs["share.ordering"] = "key";
   CreateWithGroupConfigs(world, topic, configs);
   world.ledger.has_queues = true;
 }

@@ -15,7 +15,6 @@ model::FetchOutcome AwaitFetch(Client& client, const model::PartitionRef& ref, O
 // Returns once all nodes know both.
 metadata::TopicPtr CreateWithGroupConfigs(World& world, const model::NewTopic& topic,
                                           const metadata::ChangeGroupConfigs& configs);
-// Does nothing before the cluster version that has share groups.
 void CreateQueues(World& world);
 // One member's heartbeat, fetch and acknowledgement. Any of them may fail.
 void WorkOnQueues(World& world, share::Holder member);

@@ -29,12 +29,10 @@ void RetryQueue::Create() {
                                        {{"share.auto.offset.reset", "earliest"},
                                         {"share.delivery.count.limit", std::to_string(kRetryDeliveries)},
                                         {"share.record.lock.duration.ms", "1000"}}};
-  if (world_.cluster.NewestImage()->cluster_version() >= metadata::kGapVersion) {
-    backoff_ = world_.random().OneIn(2) ? 100ms : 600ms;
-    delay_ = world_.random().OneIn(2) ? 0ms : 400ms;
-    configs.configs["share.retry.backoff.ms"] = std::to_string(backoff_.count());
-    configs.configs["share.delivery.delay.ms"] = std::to_string(delay_.count());
-  }
+  backoff_ = world_.random().OneIn(2) ? 100ms : 600ms;
+  delay_ = world_.random().OneIn(2) ? 0ms : 400ms;
+  configs.configs["share.retry.backoff.ms"] = std::to_string(backoff_.count());
+  configs.configs["share.delivery.delay.ms"] = std::to_string(delay_.count());
   const metadata::TopicPtr created = CreateWithGroupConfigs(world_, topic, configs);
   ref_ = {created->id, PartitionId(0), created->partitions.front().group};
 }

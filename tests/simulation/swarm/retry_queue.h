@@ -18,7 +18,6 @@ class RetryQueue {
  public:
   explicit RetryQueue(World& world) : world_(world), client_(world.client) {}
 
-  // Needs the cluster version of share groups. It sets a back-off and a delay if the version has those.
   void Create();
   // A few requests, any of which may fail.
   void Step();

@@ -18,7 +18,6 @@ class RuleClient {
  public:
   explicit RuleClient(World& world) : world_(world), client_(world.client) {}
 
-  // Needs the cluster version of validators.
   void Create();
   // A few requests, any of which may fail.
   void Step();

@@ -108,9 +108,7 @@ class Swarm {
     if (world_.ledger.has_queues) {
       retries_.Create();
       traffic_.Repeat(50ms, [this] { retries_.Step(); });
-    }
-    const bool has_key_order = world_.ledger.has_queues && ordered_.Create();
-    if (has_key_order) {
+      ordered_.Create();
       traffic_.Repeat(300ms, [this] { ordered_.Produce(); });
       for (int worker = 0; worker < OrderedQueue::kWorkers; ++worker)
         traffic_.Repeat(50ms, [this, worker] { ordered_.Work(worker); });
@@ -119,16 +117,15 @@ class Swarm {
       rules_.Create();
       traffic_.Repeat(100ms, [this] { rules_.Step(); });
     }
-    const bool has_streams = world_.Has(Feature::kGroups) && streams_.Create();
+    const bool has_streams = world_.Has(Feature::kGroups);
+    if (has_streams) streams_.Create();
     for (size_t thread = 0; has_streams && thread < StreamsApplication::kThreads; ++thread)
       traffic_.Repeat(200ms, [this, thread] { streams_.Work(thread); });
     chaos_.Run(options_.safety / 2);
     if (world_.Has(Feature::kRules)) rules_.Audit();
     if (world_.ledger.has_queues) retries_.Audit();
-    if (has_key_order) ordered_.Audit();
+    if (world_.ledger.has_queues) ordered_.Audit();
     if (has_streams) streams_.Audit();
-    if (world_.cluster.NewestImage()->cluster_version() < metadata::kArchiveVersion) FinishUpgrade(world_);
-    if (world_.Has(Feature::kTiering) && world_.Has(Feature::kVersions)) EnableTiering(world_, kTieredTopic);
     Check();
     for (const Scene& scene : DrawScenes(world_)) {
       part_ = NamesOf(Bit(scene.feature));

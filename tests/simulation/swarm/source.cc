@@ -134,7 +134,7 @@ void Source::Change() {
     case 0: log.start = recent; return;
     case 1: log.leader = ++log.epoch % 2; return;
     case 2:
-    case 3: log.committed = resets_offsets ? recent : std::max(log.committed, recent); return;
+    case 3: log.committed = recent; return;
     case 4: return AddToSource(log, records::BuildEmptyBatch(3));
     case 5: log.end = log.end + (random.OneIn(10) ? 5'000'000'000 : 5); break;
     default: break;

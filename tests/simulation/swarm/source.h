@@ -47,7 +47,6 @@ class Source {
 
   std::vector<SourceLog> logs{1};
   int restores = 0;                     // each breaks the connections
-  bool resets_offsets = true;           // kLinkedGroup also goes back
   std::map<std::string, Offset> teams;  // further groups, on the first partition
 
   // kReturningTopic, which the source has taken over from the cluster.

@@ -18,14 +18,12 @@ constexpr Duration kStreamsSessionTimeout = 2s;
 }  // namespace
 
 // The source topic serves as the changelog, as that of a table may. So tasks have standbys, and no topic is created.
-bool StreamsApplication::Create() {
-  if (world_.cluster.NewestImage()->cluster_version() < streams::kStreamsVersion) return false;
+void StreamsApplication::Create() {
   streams::Topology topology;
   for (size_t i = 0; i < kSubtopologies; ++i)
     topology.subtopologies.push_back(streams::Reading(std::to_string(i), {kPlainTopic}, kPlainTopic));
   for (size_t i = 0; i < kThreads; ++i)
     threads_.push_back({{kApplication, "thread-" + std::to_string(i), std::to_string(i % kProcesses), topology}});
-  return true;
 }
 
 std::optional<streams::HeartbeatResponse> StreamsApplication::Send(streams::HeartbeatRequest request) {

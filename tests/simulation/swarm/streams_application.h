@@ -20,8 +20,7 @@ class StreamsApplication {
 
   explicit StreamsApplication(World& world) : world_(world), client_(world.client) {}
 
-  // False if the cluster version has no streams groups.
-  bool Create();
+  void Create();
   // Sends a few requests, any of which may fail.
   void Work(size_t index);
   // Without faults: waits for a stable group, and deletes it.

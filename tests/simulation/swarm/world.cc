@@ -24,14 +24,12 @@ World::World(uint64_t seed, std::optional<Features> given, size_t nodes)
       shape(Enlarged(DrawShape(), nodes)),
       sinks(shape.size(), Has(Feature::kArchive) ? &bucket : nullptr),
       cluster(scheduler, shape.size(), true),
-      upgrade(cluster, !Has(Feature::kVersions)                          ? metadata::kNewestClusterVersion
-                       : Has(Feature::kDatacenters) || random().OneIn(2) ? metadata::kDatacenterVersion
-                                                                         : metadata::kFirstClusterVersion),
+      upgrade(cluster, Has(Feature::kVersions) ? metadata::kOldestClusterVersion : metadata::kNewestClusterVersion),
       ledger({.wrong_clocks = Has(Feature::kClocks),
-              .archive_paused = Has(Feature::kMissingSink) || Has(Feature::kVersions),
+              .archive_paused = Has(Feature::kMissingSink),
               .scarce_space = Has(Feature::kFullDisk) || Has(Feature::kSinkOutage) || Has(Feature::kStoreFaults) ||
                               Has(Feature::kTightStores) || Has(Feature::kLastingFault),
-              .late_segments = Has(Feature::kVersions) || Has(Feature::kLostPartition)}) {
+              .late_segments = Has(Feature::kLostPartition)}) {
   if (Has(Feature::kDatacenters)) {
     using Mode = metadata::ReplicationMode;
     datacenters.emplace(cluster, shape, Has(Feature::kFailover) || random().OneIn(2) ? Mode::kAsync : Mode::kSync,
@@ -100,7 +98,7 @@ void World::Adjust(model::Settings& settings) const {
   settings.cleaner_backoff = 300ms;
   settings.archive.delete_delay = 2s;
   settings.archive.lease_interval = 500ms;
-  if (keeps_deleted && settings.archive.enabled) settings.archive.keep_deleted = 1h;
+  if (Has(Feature::kUndelete) && settings.archive.enabled) settings.archive.keep_deleted = 1h;
   // Chunks are then small for their limit, and so are merged.
   if (std::popcount(features) % 2 == 0) settings.archive.chunk_bytes = 256 << 10;
   // A chunk costs three frames of the journal, and has to free more than that.

@@ -56,7 +56,6 @@ class World {
   // This applies to a node from its next start on.
   std::vector<Bucket*> sinks;  // by slot; null: none
 
-  bool keeps_deleted = Has(Feature::kUndelete) && !Has(Feature::kVersions);  // likewise
   Source source{scheduler};
   RuleModel rules{scheduler.random()};
   bool has_link = false;
