@@ -83,7 +83,7 @@ void Service::Delete(Deletion deletion) {
     return deletion.done(Error{ErrorCode::kPolicyViolation, allowed.error().message});
   if (metadata::TopicLinkOf(topic->configs).restores())
     return controller_.metadata().Propose(metadata::DeleteTopic{topic->id}, deletion.timeout, std::move(deletion.done));
-  const uint64_t attempt = deletion.attempt.value_or(metadata::CurrentDeletionAttempt(*image, *topic));
+  const uint64_t attempt = deletion.attempt.value_or(metadata::CurrentDeletionAttempt(*topic));
   if (const Status open = metadata::CheckNotAbandoned(*topic, attempt); !open.ok())
     return StartOver(std::move(deletion), open.error());
   deletion.attempt = attempt;

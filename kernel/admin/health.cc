@@ -192,8 +192,6 @@ void AddMemberReasons(const ClusterReport& cluster, const MemberReport& member, 
 
 // Warnings, because a sink is added one node at a time.
 void AddArchiveWarnings(const ClusterReport& cluster, std::vector<Reason>* out) {
-  if (cluster.serving && cluster.has_sink && cluster.cluster_version < metadata::kArchiveVersion)
-    out->push_back(Of("not_archiving", "nothing is archived until `chronikctl cluster upgrade finalize`"));
   if (MembersWhere(cluster, [](const MemberReport& member) { return member.archive.has_value(); }).empty()) return;
   for (const MemberReport& member : cluster.members) {
     if (!member.archive && IsWorking(member))

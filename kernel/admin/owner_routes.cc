@@ -16,7 +16,7 @@ using OwnerCommands = std::vector<metadata::ClientCommand>;
 
 std::string RenderOwners(const metadata::ImagePtr& image) {
   Json::Value out;
-  out["stored"] = image->cluster_version() >= metadata::kOwnersVersion;
+  out["stored"] = true;  // the chronikctl of 0.5.0 reads it
   Json::Value& owners = out["owners"] = Json::Value(Json::arrayValue);
   image->clients().resource_configs.ForEach([&owners](const metadata::ResourceName& resource, const auto& configs) {
     if (resource.first != metadata::kOwnerResource) return;
@@ -48,16 +48,9 @@ Result<OwnerCommands> ParseOwnerChanges(const std::string& body) {
 void SetOwners(broker::BrokerNode* node, const Request& request, Responder reply) {
   Result<OwnerCommands> parsed = ParseOwnerChanges(request.body);
   if (!parsed.ok()) return reply(Failed(parsed.error()));
-  node->admin().ReadMetadata(
-      [node, commands = *std::move(parsed), reply = std::move(reply)](const Result<metadata::ImagePtr>& image) mutable {
-        if (!image.ok()) return reply(Failed(image.error()));
-        const Status stored =
-            metadata::RequireVersion((*image)->cluster_version(), metadata::kOwnersVersion, "the owner of an object");
-        if (!stored.ok()) return reply(Failed(stored.error()));
-        Json::Value out;
-        out["changed"] = true;
-        node->controller().clients().Change(std::move(commands), reply.Rendering([out] { return Text(out); }));
-      });
+  Json::Value out;
+  out["changed"] = true;
+  node->controller().clients().Change(*std::move(parsed), reply.Rendering([out] { return Text(out); }));
 }
 
 }  // namespace

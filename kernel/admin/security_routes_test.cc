@@ -59,15 +59,6 @@ TEST_F(SecurityRoutesTest, AUserIsCreatedChangedAndDeleted) {
   EXPECT_EQ(events_[1].detail + ": " + events_[1].result, "create user 'a/b': user_exists");
 }
 
-TEST_F(SecurityRoutesTest, ChangesNeedClusterVersionTwo) {
-  Stop(1);
-  nodes_.at(1)->NewDisk();
-  adjust_ = [](model::Settings& settings, auto&) { settings.highest_cluster_version = 1; };
-  SetUp();
-  EXPECT_EQ(Post("/v1/users/create", R"({"name": "a", "password": "s3cret"})"), 409U);
-  EXPECT_THAT(last_.body, testing::HasSubstr("cluster upgrade finalize"));
-}
-
 TEST_F(SecurityRoutesTest, InvalidUserRequestsChangeNothing) {
   for (const char* body :
        {"", "s3cret", R"({"name": "a"})", R"({"name": "a", "password": ""})", R"({"name": "a", "password": 1})",

@@ -113,7 +113,6 @@ void HandleCreateAcls(CallPtr call) {
     return call->Reply(response);
   }
   metadata::ChangeAcls change;
-  const metadata::ClusterVersion version = call->broker.cluster.image()->cluster_version();
   bool warned = false;
   for (size_t i = 0; i < request.creations.size(); ++i) {
     const auto& wire = request.creations[i];
@@ -123,7 +122,7 @@ void HandleCreateAcls(CallPtr call) {
          wire.resource_name},
         {wire.host, static_cast<AclOperation>(wire.operation), static_cast<AclPermission>(wire.permission_type)}};
     Status valid = security::CheckAcl(acl);
-    if (valid.ok()) valid = metadata::CheckLongNames(metadata::ChangeAcls{{acl}, {}}, version);
+    if (valid.ok()) valid = metadata::CheckLongNames(metadata::ChangeAcls{{acl}, {}});
     if (!valid.ok()) {
       SetError(response.results[i], valid.error());
       continue;

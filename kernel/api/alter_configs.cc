@@ -134,7 +134,7 @@ struct ConfigChanges {
       groups.changes.emplace_back(*std::move(command));
       groups.places.push_back(place);
     } else if (type == metadata::kOwnerResource) {
-      auto command = PlanOwnerChange(*call.broker.cluster.image(), change);
+      auto command = PlanOwnerChange(change);
       if (!command.ok() || validate_only) return StatusOf(command);
       groups.changes.emplace_back(*std::move(command));
       groups.places.push_back(place);

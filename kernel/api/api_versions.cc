@@ -31,11 +31,11 @@ void AddFeatures(const Rows& rows, const broker::ClusterView& cluster, protocol:
   const std::string name(metadata::kClusterVersionFeature);
   const auto version = static_cast<int16_t>(image->cluster_version());
   const metadata::ClusterVersion highest = cluster.settings().highest_cluster_version;
-  response.supported_features.push_back({name, 1, static_cast<int16_t>(highest)});
+  response.supported_features.push_back({name, metadata::kOldestClusterVersion, static_cast<int16_t>(highest)});
   response.finalized_features.push_back({name, version, version});
-  for (const auto& [feature, level, since, lowest_level] : KafkaFeaturesOf(rows, cluster.settings())) {
-    if (highest >= since) response.supported_features.push_back({feature, lowest_level, level});
-    if (version >= since) response.finalized_features.push_back({feature, level, level});
+  for (const auto& [feature, level, lowest_level] : KafkaFeaturesOf(rows, cluster.settings())) {
+    response.supported_features.push_back({feature, lowest_level, level});
+    response.finalized_features.push_back({feature, level, level});
   }
   response.finalized_features_epoch = static_cast<int64_t>(image->version());
 }

@@ -28,7 +28,6 @@ enum QuotaMatchType : int8_t { kExactName = 0, kDefaultName = 1, kAnyName = 2 };
 using QuotaFilter = std::map<std::string, std::optional<QuotaName>, std::less<>>;  // by type; empty: any name
 using EntityParts = std::map<std::string, std::optional<std::string>>;             // by type; empty: the default
 
-constexpr metadata::ClusterVersion kQuotaHostsVersion = 5;  // older nodes would not apply such a quota
 constexpr size_t kHostNameBytesMax = 253;
 
 Error InvalidQuota(std::string why) { return {ErrorCode::kInvalidArgument, std::move(why)}; }
@@ -102,16 +101,11 @@ Status CheckRate(metadata::QuotaKind kind, double rate) {
                       std::to_string(rate));
 }
 
-Result<metadata::ChangeQuotas> ReadChange(const AlterClientQuotasRequest::EntryData& entry,
-                                          const metadata::MetadataImage& image) {
+Result<metadata::ChangeQuotas> ReadChange(const AlterClientQuotasRequest::EntryData& entry) {
   Result<QuotaEntity> entity = ReadEntity(PartsOf(entry));
   if (!entity.ok()) return entity.error();
   metadata::ChangeQuotas change{*std::move(entity), {}};
-  CHRONIK_RETURN_IF_ERROR(metadata::CheckLongNames(change, image.cluster_version()));
-  if (IsHostName(change.entity.ip)) {
-    CHRONIK_RETURN_IF_ERROR(metadata::RequireVersion(image.cluster_version(), kQuotaHostsVersion,
-                                                     "a quota for the host name '" + change.entity.ip.name + "'"));
-  }
+  CHRONIK_RETURN_IF_ERROR(metadata::CheckLongNames(change));
   for (const auto& [key, rate, remove] : entry.ops) {
     const Result<metadata::QuotaKind> kind = security::QuotaKindOf(change.entity, key);
     if (!kind.ok() && remove) continue;  // it is not set
@@ -136,7 +130,7 @@ std::string DescribeChange(const AlterClientQuotasRequest::EntryData& entry) {
 QuotaHosts::Names NewHostsOf(const AlterClientQuotasRequest& request, const metadata::MetadataImage& image) {
   QuotaHosts::Names hosts;
   for (const auto& entry : request.entries) {
-    const Result<metadata::ChangeQuotas> change = ReadChange(entry, image);
+    const Result<metadata::ChangeQuotas> change = ReadChange(entry);
     if (change.ok() && IsHostName(change->entity.ip) && image.clients().quotas.Find(change->entity) == nullptr)
       hosts.insert(change->entity.ip.name);
   }
@@ -146,7 +140,6 @@ QuotaHosts::Names NewHostsOf(const AlterClientQuotasRequest& request, const meta
 // As in Kafka, an entity that is named again gets one result, an error, although its first change is made.
 void AlterQuotas(CallPtr call, const AlterClientQuotasRequest& request, const Status& allowed,
                  const QuotaHosts::Names& unknown_hosts) {
-  const metadata::ImagePtr image = call->broker.cluster.image();
   AlterClientQuotasResponse response;
   ClientCommands commands;
   std::map<EntityParts, size_t> places;  // in the response
@@ -158,7 +151,7 @@ void AlterQuotas(CallPtr call, const AlterClientQuotasRequest& request, const St
     }
     auto& result = response.entries.emplace_back();
     for (const auto& [type, name] : place->first) result.entity.push_back({type, name});
-    Result<metadata::ChangeQuotas> change = allowed.ok() ? ReadChange(entry, *image) : allowed.error();
+    Result<metadata::ChangeQuotas> change = allowed.ok() ? ReadChange(entry) : allowed.error();
     if (change.ok() && unknown_hosts.contains(change->entity.ip.name))
       change = InvalidQuota("'" + change->entity.ip.name + "' is no IP address or known host name");
     if (!change.ok()) {

@@ -22,17 +22,12 @@ OwnerRights RightsOfOwner(std::string_view key) {
   return {kDescribeConfigsCluster, kAlterConfigsCluster};
 }
 
-Status RequireOwners(const metadata::MetadataImage& image) {
-  return metadata::RequireVersion(image.cluster_version(), metadata::kOwnersVersion, "the owner of an object");
-}
-
 }  // namespace
 
 Status DescribeOwners(const Access& access, const metadata::MetadataImage& image, const std::string& kind,
                       protocol::DescribeConfigsResponse::DescribeConfigsResult& out) {
   if (kind.empty() || metadata::KindOfOwnerKey(kind) != kind || metadata::IsOwnerOfAccess(kind))
     return Error{ErrorCode::kInvalidArgument, "'" + kind + "' is no kind of object whose owners this request lists"};
-  CHRONIK_RETURN_IF_ERROR(RequireOwners(image));
   // A denial is not audited, because `apply` also asks for the kinds that its file does not mention.
   if (const Permission read = RightsOfOwner(kind).read; read.type == ResourceType::kCluster && !access.Allows(read))
     return Error{ErrorCode::kUnauthorized, kDeniedMessage};
@@ -52,13 +47,11 @@ int16_t CheckOwnerChange(const Access& access, const std::string& key) {
   return access.Check(rights.write, rights.resource);
 }
 
-Result<metadata::ChangeResourceConfigs> PlanOwnerChange(const metadata::MetadataImage& image,
-                                                        const model::TopicConfigChange& change) {
+Result<metadata::ChangeResourceConfigs> PlanOwnerChange(const model::TopicConfigChange& change) {
   const std::string& key = change.topic;
   if (metadata::KindOfOwnerKey(key).empty() || metadata::IsOwnerOfAccess(key) || key.size() > metadata::kMaxNameBytes)
     return Error{ErrorCode::kInvalidArgument,
                  "'" + key.substr(0, metadata::kMaxNameBytes) + "' is no key whose owner this request sets"};
-  CHRONIK_RETURN_IF_ERROR(RequireOwners(image));
   if (change.changes.size() != 1 || change.changes.front().name != metadata::kOwnerConfig)
     return Error{ErrorCode::kInvalidConfig, "the only config of '" + key + "' is 'owner'"};
   const auto& [name, how, value] = change.changes.front();

@@ -20,7 +20,6 @@ Status DescribeOwners(const Access& access, const metadata::MetadataImage& image
 
 // As Access::Check.
 int16_t CheckOwnerChange(const Access& access, const std::string& key);
-Result<metadata::ChangeResourceConfigs> PlanOwnerChange(const metadata::MetadataImage& image,
-                                                        const model::TopicConfigChange& change);
+Result<metadata::ChangeResourceConfigs> PlanOwnerChange(const model::TopicConfigChange& change);
 
 }  // namespace chronik::api

@@ -180,29 +180,31 @@ TEST_F(RetentionStepsTest, ALargeSegmentIsDeletedWithoutReadingIt) {
   EXPECT_LE(broker_->disk.reads() - at_rest, 3U);
 }
 
-// Cluster version 4 records no segments.
+// A topic forgets its segments when it is no longer compacted. The logs of cluster version 4 have none either.
 class UnrecordedStepsTest : public RetentionStepsTest, public testing::WithParamInterface<StepLimits> {
  protected:
-  UnrecordedStepsTest() { settings_.highest_cluster_version = metadata::kSegmentsVersion - 1; }
-
-  void FinalizeUpgrade() {
-    broker_->Stop();
-    broker_->settings().highest_cluster_version = metadata::kNewestClusterVersion;
-    ServeAgain();
-    protocol::UpdateFeaturesRequest request;
-    request.feature_updates.push_back({.feature = "cluster.version", .max_version_level = metadata::kSegmentsVersion});
-    ASSERT_EQ(Reply(request, 2).error_code, 0);
+  void SetPolicy(const std::string& policy) {
+    protocol::IncrementalAlterConfigsRequest request;
+    request.resources.push_back({/*topic*/ 2, "t", {{"cleanup.policy", /*set*/ 0, policy}}});
+    ASSERT_EQ(Reply(request, 1).responses.at(0).error_code, 0);
+  }
+  void WriteWithKey(int64_t key) {
+    records::BatchBuilder builder({});
+    builder.Add(WallTime(std::chrono::milliseconds(Now() - 30'000)), AsBytes(std::to_string(key)),
+                AsBytes(std::string(static_cast<size_t>(GetParam().most_value_bytes), 'x')));
+    EXPECT_EQ(Produce("t", 0, builder.Build()).error_code, 0);
   }
 };
 
-// A segment has five batches, and retention keeps ten. The upgrade is finalized halfway.
+// A segment has five batches, and retention keeps ten. The segments are forgotten halfway.
 TEST_P(UnrecordedStepsTest, TheStepsAreAboutASegment) {
   Start(GetParam());
+  SetPolicy("compact,delete");
   int64_t start = 0;
   int steps = 0;
   for (int64_t end = 1; end <= 60; ++end) {
-    if (end == 33) FinalizeUpgrade();
-    Write(GetParam().most_value_bytes, Now() - 30'000);
+    if (end == 33) SetPolicy("delete");
+    WriteWithKey(end);
     Check();
     const int64_t before = std::exchange(start, LogStart());
     steps += start != before ? 1 : 0;

@@ -39,11 +39,10 @@ struct ApiEntry {
 
 std::span<const ApiEntry> Apis();  // the kernel's, ascending by key
 
-// A feature flag of Kafka (KIP-584) that is finalized with a cluster version.
+// A feature flag of Kafka (KIP-584), which is always at its level.
 struct KafkaFeature {
   const char* name;
   int16_t level;
-  metadata::ClusterVersion since;
   int16_t lowest_level = 1;  // of the range that ApiVersions shows as supported
 };
 

@@ -78,7 +78,7 @@ void AlterUsers(CallPtr call, const AlterUserScramCredentialsRequest& request, c
   AlterUserScramCredentialsResponse response;
   ClientCommands commands;
   for (auto& [name, change] : users) {
-    if (const Status fits = metadata::CheckLongNames(change.command, image->cluster_version()); !fits.ok())
+    if (const Status fits = metadata::CheckLongNames(change.command); !fits.ok())
       change.Refuse(KafkaError::kUnacceptableCredential, fits.error().message);
     response.results.push_back({name, protocol::ToInt16(change.error), change.why});
     if (!allowed.ok() || change.error != KafkaError::kNone) continue;

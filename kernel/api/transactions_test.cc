@@ -376,37 +376,6 @@ TEST_F(TransactionsTest, DeleteRecordsTakesTheBeginningOfAnOpenTransaction) {
   }
 }
 
-TEST_F(TransactionsTest, NothingUndecidedIsDeletedAtClusterVersion4) {
-  broker_->Stop();
-  model::Settings settings;
-  settings.highest_cluster_version = 4;
-  StartBroker(settings);
-  CreateTopic("t", 1);
-  EXPECT_EQ(Produce("t", 0, Batch({"before"})).error_code, 0);
-  EXPECT_EQ(Write(Of(kPid, 0, 0)).error_code, 0);
-  protocol::DeleteRecordsRequest request;
-  request.timeout_ms = 1000;
-  request.topics.push_back({"t", {{0, 3}}});
-  EXPECT_EQ(Reply(request, 2).topics[0].partitions[0].error_code, Code(KafkaError::kOffsetOutOfRange));
-  for (const int64_t before : {2, -1}) {
-    request.topics[0].partitions[0].offset = before;
-    const auto deletion = Begin(request, 2);
-    Run();
-    broker_->threads.Advance(std::chrono::seconds(2));
-    ASSERT_TRUE(deletion.answered());
-    EXPECT_EQ(deletion.Get().topics[0].partitions[0].error_code, Code(KafkaError::kRequestTimedOut));
-    EXPECT_EQ(FetchCommitted(1).log_start_offset, 1);
-  }
-  request.topics[0].partitions[0].offset = 2;
-  const auto deletion = Begin(request, 2);
-  Run();
-  EXPECT_FALSE(deletion.answered());
-  EXPECT_FALSE(End(1, true));
-  broker_->threads.Advance(std::chrono::milliseconds(100));
-  ASSERT_TRUE(deletion.answered());
-  EXPECT_EQ(deletion.Get().topics[0].partitions[0].low_watermark, 2) << "it has waited for the marker";
-}
-
 TEST_F(TransactionsTest, EverythingSurvivesARestart) {
   EXPECT_EQ(Write(Of(kPid, 0, 0)).error_code, 0);
   EXPECT_FALSE(End(1, false));

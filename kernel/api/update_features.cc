@@ -36,12 +36,8 @@ Result<std::optional<int16_t>> WantedVersion(const Call& call, const UpdateFeatu
     const auto row = std::ranges::find(rows, update.feature, &KafkaFeature::name);
     const std::string upgradable(metadata::kClusterVersionFeature);
     if (row == rows.end()) return refuse("does not exist; there is " + upgradable);
-    if (update.max_version_level == row->level && call.broker.cluster.image()->cluster_version() >= row->since)
-      continue;
-    const std::string level = std::to_string(row->level);
-    if (row->since == 1) return refuse("is always at level " + level + "; an upgrade raises " + upgradable);
-    return refuse("is at level " + level + " from cluster version " + std::to_string(row->since) +
-                  " on, and off before");
+    if (update.max_version_level != row->level)
+      return refuse("is always at level " + std::to_string(row->level) + "; an upgrade raises " + upgradable);
   }
   return version;
 }

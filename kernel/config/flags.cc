@@ -34,8 +34,8 @@ DEFINE_string(explain, "", "Print all about a key (broker.listen) or a section (
 DEFINE_bool(print_config, false, "Print every value and where it comes from, and end.");
 DEFINE_bool(list_plugins, false, "Print the plugins there are, and end.");
 DEFINE_bool(version_compat, false,
-            "Print the formats that this release reads and writes, and end. With =v1.x: serve, and support no cluster "
-            "version above 1.");
+            "Print the formats that this release reads and writes, and end. With =v5.x: serve, and support no cluster "
+            "version above 5.");
 DEFINE_bool(generate_config_docs, false, "Print docs/configuration.md, and end.");
 
 namespace chronik::config {
@@ -97,7 +97,7 @@ std::string SuggestFlag(std::string_view name) {
   return nearest.empty() ? "; --help lists the flags" : "; did you mean '--" + nearest + "'?";
 }
 
-// "v1.x", "v1" or "1".
+// "v5.x", "v5" or "5".
 std::optional<uint16_t> ParseClusterVersion(std::string_view text) {
   if (text.starts_with('v')) text.remove_prefix(1);
   if (text.ends_with(".x")) text.remove_suffix(2);
@@ -157,7 +157,7 @@ class Scanner {
         row.action != Action::kHelp && row.action != Action::kVersion;  // those two belong to gflags itself
     if (own && gflags::SetCommandLineOption(GflagsName(row.name).c_str(), std::string(text).c_str()).empty()) {
       return Refuse(flag + " does not take '" + std::string(text) + "'" +
-                    (compat ? "; name a cluster version, as in v1.x" : ""));
+                    (compat ? "; name a cluster version, as in v5.x" : ""));
     }
     if (row.value.empty() && text != "true") return;  // --check-config=false
     if (row.overrides) out_.overrides.emplace(row.name, text);

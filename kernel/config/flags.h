@@ -26,7 +26,7 @@ struct CommandLine {
   };
   Action action = Action::kServe;
   std::string argument;
-  std::optional<uint16_t> highest_cluster_version;  // --version-compat=v1.x
+  std::optional<uint16_t> highest_cluster_version;  // --version-compat=v5.x
   std::optional<std::string> restore;               // --restore: empty, or the cluster id of --restore-from
   bool restore_skips_damage = false;
   bool dev = false;

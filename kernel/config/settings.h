@@ -42,6 +42,7 @@ struct BrokerSettings {
   Duration connections_max_idle{};
   uint64_t log_cleaner_dedupe_buffer_bytes = 0;
   Duration shutdown_timeout{};
+  bool migrate = false;
 };
 
 // The part of [raft] that is adjusted to other keys.

@@ -6,7 +6,8 @@ find_package(OpenSSL REQUIRED)
 chronik_library(chronik_setup SOURCES kafka_directory.cc machine.cc plugin_runner.cc resources.cc setup.cc topic_config_service.cc
   PUBLIC chronik_host chronik_config PRIVATE chronik_metadata chronik_security)
 # identity.json and owner.json, which chronikctl uses too.
-chronik_library(chronik_identity SOURCES file_id.cc identity.cc missing_mount.cc old_copy.cc sealed_json.cc store_owner.cc
+chronik_library(chronik_identity SOURCES file_id.cc identity.cc migration.cc missing_mount.cc old_copy.cc sealed_json.cc
+  store_owner.cc
   PUBLIC chronik_base PRIVATE jsoncpp_lib)
 chronik_executable(chronikd
   SOURCES apply_file.cc check_files.cc check_plugins.cc client_security.cc credential_files.cc data_directory.cc first_user.cc

@@ -15,7 +15,7 @@ namespace chronik::main {
 class DirectoryInUse {
  public:
   explicit DirectoryInUse(const std::filesystem::path& directory)
-      : fd_(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)) {
+      : fd_(::open(directory.c_str(), O_RDONLY | O_CLOEXEC)) {
     if (fd_ >= 0) ::flock(fd_, LOCK_SH | LOCK_NB);
   }
   ~DirectoryInUse() {

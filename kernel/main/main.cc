@@ -21,6 +21,7 @@
 #include "kernel/main/scratch_directory.h"
 #include "kernel/main/setup.h"
 #include "kernel/metadata/cluster_version.h"
+#include "kernel/metadata/snapshot.h"
 #include "kernel/records/producer_state.h"
 #include "kernel/replica/checkpoint.h"
 
@@ -70,14 +71,13 @@ int Print(const chronik::Result<std::string>& text) {
 // Prints the newest versions of the formats. Any change to a format, even a new field, raises one, behind a new cluster
 // version. Log stores have versions of their own.
 void PrintFormats() {
-  const chronik::metadata::Formats newest = chronik::metadata::FormatsOf(chronik::metadata::kNewestClusterVersion);
-  std::cout << "metadata commands   " << newest.commands << "\n"
-            << "metadata snapshot   " << newest.snapshot << "\n"
+  std::cout << "metadata snapshot   " << chronik::metadata::kSnapshotFormat << "\n"
             << "replica checkpoint  " << chronik::replica::kCheckpointVersion << "\n"
             << "producer state      " << chronik::records::kProducerStateVersion << "\n"
             << "peer frames         " << int{chronik::cluster::kFrameVersion} << "\n"
             << "plugin ABI epoch    " << CHR_ABI_EPOCH << "\n"
-            << "cluster versions    1 to " << chronik::metadata::kNewestClusterVersion << "\n";
+            << "cluster versions    " << chronik::metadata::kOldestClusterVersion << " to "
+            << chronik::metadata::kNewestClusterVersion << "\n";
 }
 
 int RefuseHazards(const chronik::main::Setup& setup) {

@@ -21,6 +21,7 @@
 #include "kernel/main/data_directory.h"
 #include "kernel/main/first_user.h"
 #include "kernel/main/glog_sink.h"
+#include "kernel/main/migration.h"
 #include "kernel/main/node_impl.h"
 #include "kernel/main/restorer.h"
 #include "kernel/main/topics_at_start.h"
@@ -417,11 +418,16 @@ Status Node::Start() {
   const config::BrokerSettings& b = n.setup.settings.broker;
   if (n.setup.restore && ProgramRestorer() == nullptr)
     return Error{ErrorCode::kConfig, "--restore: this program was built without the feature 'archive'"};
+  if (HighestVersion(n.setup) < metadata::kOldestClusterVersion) {
+    return Error{ErrorCode::kConfig, "--version-compat: the oldest cluster version of this release is " +
+                                         std::to_string(metadata::kOldestClusterVersion)};
+  }
   MakeWritableIfRestored(b.data_dir, "identity.json");
   auto identity = ReadOrMakeIdentity(b.data_dir, b.node_id, RandomValue<uint64_t>() >> 1);
   if (!identity.ok()) return identity.error();
   CHRONIK_RETURN_IF_ERROR(metadata::CheckSupported(identity->life.cluster_version, HighestVersion(n.setup)));
   if (identity->life.stamps.exposed_by != NodeId(0)) return controller::WhyRefused(identity->life.stamps);
+  CHRONIK_RETURN_IF_ERROR(MigrateIdentity(b.data_dir, b.migrate, *identity));
   n.identity = *identity;
   CHRONIK_RETURN_IF_ERROR(n.data_paths.Add(b.data_dir));
   KeepFreeHeap(n.resources.free_heap_bytes / n.resources.shards);

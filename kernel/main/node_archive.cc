@@ -116,7 +116,7 @@ Status Node::Impl::Restore(const std::string& cluster_id, metadata::ClusterVersi
                    .founders = {setup.settings.broker.node_id},
                    .established = true,
                    .cluster_id = cluster_id,
-                   .cluster_version = *version};
+                   .cluster_version = std::max(*version, metadata::kOldestClusterVersion)};
   CHRONIK_RETURN_IF_ERROR(WriteIdentity(setup.settings.broker.data_dir, identity));
   std::cout << "restored; every partition has one replica, on this node\n"
             << (*version >= metadata::kArchiveLeaseVersion

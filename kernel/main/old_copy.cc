@@ -81,8 +81,6 @@ Status AcceptOldCopy(const std::filesystem::path& data_dir, WallTime now) {
   stamps.exposed_by = {};
   stamps.given_up = false;
   identity->life.copied = false;
-  // A copy from before the upgrade must stay out of reach of release 0.1.0, which would drop the stamps.
-  identity->life.cluster_version = std::max(identity->life.cluster_version, metadata::kSelfManagingVersion);
   const std::filesystem::path file = data_dir / "identity.json";
   struct stat before{};
   const bool owned_by_other = ::stat(file.c_str(), &before) == 0 && before.st_uid != ::geteuid();

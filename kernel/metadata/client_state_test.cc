@@ -29,7 +29,7 @@ ChangeClients OneOfEach() {
 
 ImagePtr AtSecurityVersion() {
   ImagePtr image = WithBrokers(1);
-  MustApply(&image, SetClusterVersion{kSecurityVersion, {image->ReplicaOf(NodeId(1))}});
+  MustApply(&image, SetClusterVersion{kSelfManagingVersion, {image->ReplicaOf(NodeId(1))}});
   return image;
 }
 

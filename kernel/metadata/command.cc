@@ -506,15 +506,17 @@ Status CheckVersion(const Command& command, ClusterVersion current) {
       std::holds_alternative<SetBalancerPaused>(command))
     return require("the balancer");
   if (std::holds_alternative<SetBrokerListeners>(command))
-    return RequireVersion(current, kSecurityVersion, "broker.listeners");
+    return RequireVersion(current, kSelfManagingVersion, "broker.listeners");
   if (const auto* const clients = std::get_if<ChangeClients>(&command)) {
     CHRONIK_RETURN_IF_ERROR(
-        RequireVersion(current, kSecurityVersion, "a change of users, ACLs, quotas or group configs"));
-    return CheckLongNames(clients->commands, current);
+        RequireVersion(current, kSelfManagingVersion, "a change of users, ACLs, quotas or group configs"));
+    if (HasLongName(clients->commands))
+      CHRONIK_RETURN_IF_ERROR(RequireVersion(current, kLongNamesVersion, "a long name"));
+    return CheckLongNames(clients->commands);
   }
   if (std::holds_alternative<SetBrokerDatacenter>(command) || std::holds_alternative<StretchCluster>(command) ||
       std::holds_alternative<SetPrimaryDatacenter>(command) || std::holds_alternative<SetMetadataVoters>(command))
-    return RequireVersion(current, kDatacenterVersion, "cluster.datacenters");
+    return RequireVersion(current, kSelfManagingVersion, "cluster.datacenters");
   if (std::holds_alternative<SetBrokerStorage>(command) || std::holds_alternative<RenewReplicas>(command))
     return RequireVersion(current, kStoresVersion, "[[stores]]");
   if (std::holds_alternative<RenewArchiveLease>(command))

@@ -19,9 +19,7 @@ uint64_t AbandonedDeletionOf(const ConfigMap& configs) {
   return static_cast<uint64_t>(std::max<int64_t>(ParseConfigInteger(found->second).value_or(0), 0));
 }
 
-uint64_t CurrentDeletionAttempt(const MetadataImage& image, const Topic& topic) {
-  return image.cluster_version() >= kDeletionAttemptVersion ? AbandonedDeletionOf(topic.configs) + 1 : 0;
-}
+uint64_t CurrentDeletionAttempt(const Topic& topic) { return AbandonedDeletionOf(topic.configs) + 1; }
 
 SetTopicConfigs AbandonDeletion(const TopicId& topic, uint64_t attempt) {
   return {.id = topic, .set = {{kAbandonedConfig, std::to_string(attempt)}}, .remove = {}};

@@ -20,8 +20,8 @@ inline constexpr ClusterVersion kDeletionAttemptVersion = 5;
 
 // 0 if none is.
 uint64_t AbandonedDeletionOf(const ConfigMap& configs);
-// The attempt that a deletion would begin or join now. 0 if the cluster version has none.
-uint64_t CurrentDeletionAttempt(const MetadataImage& image, const Topic& topic);
+// The attempt that a deletion would begin or join now.
+uint64_t CurrentDeletionAttempt(const Topic& topic);
 
 // Also abandons all earlier attempts. It may be repeated, and may arrive late.
 SetTopicConfigs AbandonDeletion(const TopicId& topic, uint64_t attempt);

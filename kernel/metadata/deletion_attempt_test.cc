@@ -17,7 +17,7 @@ class DeletionAttemptTest : public testing::Test {
     MustApply(&image_, Founder(1));
     MustApply(&image_, CreateTopic{"t", id_, OnBroker1(1), {}, ""});
   }
-  uint64_t Current() const { return CurrentDeletionAttempt(*image_, *image_->FindTopic(id_)); }
+  uint64_t Current() const { return CurrentDeletionAttempt(*image_->FindTopic(id_)); }
   bool Deletes(uint64_t attempt) const {
     return Apply(*image_, DeleteAndKeepTopic{id_, {}, {}, {ArchivedRange()}, attempt}).ok();
   }

@@ -12,8 +12,6 @@ namespace chronik::metadata {
 
 inline constexpr const char* kDeletionProtection = "deletion.protection";
 inline constexpr const char* kDeleteTopicEnable = "delete.topic.enable";
-// Earlier releases would ignore both.
-inline constexpr ClusterVersion kDeletionGuardVersion = kGapVersion;
 
 inline Status CheckUnprotected(const Topic& topic) {
   const auto value = topic.configs.find(kDeletionProtection);

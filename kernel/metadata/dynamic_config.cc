@@ -64,15 +64,6 @@ const std::string* FindDynamic(const MetadataImage& image, NodeId node, std::str
   return nullptr;
 }
 
-Status RequireAssignorConfigs(std::string_view name, ClusterVersion version) {
-  const Status known = RequireVersion(version, kAssignorConfigsVersion, name);
-  return known.ok() ? Status() : Error{ErrorCode::kInvalidConfig, known.error().message};
-}
-
-Status CheckConsumerConfig(std::string_view name, std::string_view /*value*/, ClusterVersion version) {
-  return name.starts_with("consumer.assign") ? RequireAssignorConfigs(name, version) : Status();
-}
-
 }  // namespace
 
 std::span<const ConfigKey> DynamicBrokerConfigKeys() {
@@ -92,7 +83,7 @@ GroupConfigs ConsumerGroupConfigs() {
                 ConfigUse::kHonoured, "Heartbeat interval of the group's KIP-848 consumers, in ms.", "", 100, 30000},
       ConfigKey{kGroupSessionTimeout, ConfigType::kInt, "45000", "group.consumer.session.timeout.ms",
                 ConfigUse::kHonoured, "Session timeout of the group's KIP-848 consumers, in ms.", "", 1000, 1800000}};
-  return {kKeys, kGroupHeartbeatInterval, kGroupSessionTimeout, &CheckConsumerConfig};
+  return {kKeys, kGroupHeartbeatInterval, kGroupSessionTimeout};
 }
 
 std::optional<int64_t> DynamicInteger(const MetadataImage& image, NodeId node, const char* name) {

@@ -19,8 +19,6 @@ inline constexpr const char* kStoreMoveRate = "replica.alter.log.dirs.io.max.byt
 inline constexpr const char* kGroupAssignmentInterval = "consumer.assignment.interval.ms";
 inline constexpr const char* kGroupHeartbeatInterval = "consumer.heartbeat.interval.ms";
 inline constexpr const char* kGroupSessionTimeout = "consumer.session.timeout.ms";
-// Older nodes do not know the configs of assignors.
-inline constexpr ClusterVersion kAssignorConfigsVersion = 5;
 
 std::span<const ConfigKey> DynamicBrokerConfigKeys();
 
@@ -29,8 +27,8 @@ struct GroupConfigs {
   std::span<const ConfigKey> keys;
   const char* heartbeat_interval;  // the name of a config whose value must be below that of `session_timeout`
   const char* session_timeout;
-  // Checks more than the type and the range, such as the cluster version. May be null.
-  Status (*check)(std::string_view name, std::string_view value, ClusterVersion version) = nullptr;
+  // Checks more than the type and the range. May be null.
+  Status (*check)(std::string_view name, std::string_view value) = nullptr;
 };
 GroupConfigs ConsumerGroupConfigs();
 

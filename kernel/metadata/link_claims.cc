@@ -13,7 +13,6 @@
 namespace chronik::metadata {
 namespace {
 
-constexpr ClusterVersion kSelectedNamesVersion = 5;
 constexpr auto kClusterConfigPrefixes =
     std::to_array<std::string_view>({"deletion.", "follower.", "home.", "leader.", "local.", "max.decompressed.",
                                      "min.insync.", "remote.", "storage.", "validator"});
@@ -66,7 +65,7 @@ Owner OwnerOfName(const MetadataImage& image, const std::string& link, const std
 bool IsNameClaimed(const MetadataImage& image, const std::string& topic) {
   return std::ranges::any_of(ClaimingLinks(image), [&](const Link& link) {
     const Owner owner = OwnerOfName(image, link.name, topic);
-    if (owner != Owner::kNone || image.cluster_version() < kSelectedNamesVersion) return owner == Owner::kLink;
+    if (owner != Owner::kNone) return owner == Owner::kLink;
     return PatternSelects(link.topics, topic) && !PatternSelects(link.exclude, topic);
   });
 }

@@ -41,20 +41,14 @@ Status CheckLongBytes(size_t bytes) {
 
 }  // namespace
 
-Status CheckLongNames(std::span<const ClientCommand> commands, ClusterVersion version) {
-  const size_t bytes = LongBytesOf(commands);
-  if (bytes == 0) return {};
-  CHRONIK_RETURN_IF_ERROR(
-      RequireVersion(version, kLongNamesVersion, "a name of over " + std::to_string(kMaxNameBytes) + " bytes"));
-  return CheckLongBytes(bytes);
-}
+bool HasLongName(std::span<const ClientCommand> commands) { return LongBytesOf(commands) != 0; }
 
-Status CheckLongNames(const ClientCommand& command, ClusterVersion version) {
-  return CheckLongNames(std::span(&command, 1), version);
-}
+Status CheckLongNames(std::span<const ClientCommand> commands) { return CheckLongBytes(LongBytesOf(commands)); }
+
+Status CheckLongNames(const ClientCommand& command) { return CheckLongNames(std::span(&command, 1)); }
 
 Status CheckRoomForLongNames(std::span<const ClientCommand> commands, const ClientState& after) {
-  if (LongBytesOf(commands) == 0) return {};
+  if (!HasLongName(commands)) return {};
   LongNameCounter counter;
   after.acls.ForEach([&counter](const Acl& acl) { counter.Add(acl); });
   after.users.ForEach([&counter](const std::string& name, const auto&) { counter.Add(name); });

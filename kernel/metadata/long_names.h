@@ -14,10 +14,10 @@ inline constexpr size_t kMaxLongNameBytes = 32767;  // as in Kafka's metadata re
 inline constexpr size_t kMaxBytesOfLongNames = 32 << 20;
 inline constexpr ClusterVersion kLongNamesVersion = 5;
 
-// kUnsupportedVersion if the commands have a long name, which older nodes cannot decode. kPolicyViolation if they alone
-// have too many.
-Status CheckLongNames(std::span<const ClientCommand> commands, ClusterVersion version);
-Status CheckLongNames(const ClientCommand& command, ClusterVersion version);
+bool HasLongName(std::span<const ClientCommand> commands);
+// kPolicyViolation if the commands alone have too many.
+Status CheckLongNames(std::span<const ClientCommand> commands);
+Status CheckLongNames(const ClientCommand& command);
 // kPolicyViolation if the commands have left too many long names in the state.
 Status CheckRoomForLongNames(std::span<const ClientCommand> commands, const ClientState& after);
 

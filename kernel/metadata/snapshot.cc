@@ -18,8 +18,7 @@ namespace {
 // Header {magic, format version}, scalars, voters of the metadata group, brokers, retired ones, topics in ascending
 // name, tombstones, the settings of the cluster, then the CRC-32C of all before it.
 constexpr uint32_t kMagic = 0x4d524843;     // "CHRM"
-constexpr uint32_t kFirstWithOrigin = 2;    // Partition::origin, and how often who left has left
-constexpr uint32_t kFirstWithMoves = 3;     // Partition::moves
+constexpr uint32_t kFirstFormat = 3;        // of release 0.1.0
 constexpr uint32_t kFirstWithSettings = 4;  // the cluster version, and what version 2 added
 constexpr uint32_t kFirstWithLease = 5;     // also Partition::restored_replicas and storage classes
 constexpr size_t kCrcBytes = sizeof(uint32_t);
@@ -33,7 +32,7 @@ constexpr size_t kRangeBytes = 8 + 8;
 
 Error Corrupt(const char* what) { return Error{ErrorCode::kCorrupt, std::string("metadata snapshot: ") + what}; }
 
-void PutTopic(WireWriter* out, const Topic& topic, uint32_t version) {
+void PutTopic(WireWriter* out, const Topic& topic) {
   out->Put(topic.id);
   out->Put(topic.name);
   out->Put(topic.created_by);
@@ -52,12 +51,11 @@ void PutTopic(WireWriter* out, const Topic& topic, uint32_t version) {
     }
     PutReplicas(out, partition.origin);
     out->Put(partition.moves);
-    if (version < kFirstWithSettings) continue;
     out->Put(static_cast<uint8_t>(partition.pinned));
     out->Put(static_cast<uint8_t>(partition.cause));
     PutReplicas(out, partition.learners);
     PutReplicas(out, partition.previous_learners);
-    if (version >= kFirstWithLease) out->Put(partition.restored_replicas);
+    out->Put(partition.restored_replicas);
   }
 }
 
@@ -74,19 +72,13 @@ Topic TakeTopic(WireReader* in, uint32_t version) {
     partition.founders.resize(in->TakeCount(kMaxReplicas, sizeof(uint64_t)));
     for (ReplicaId& founder : partition.founders) founder = ReplicaId(in->Take<uint64_t>());
     partition.previous = TakeReplicas(in);
-    if (version < kFirstWithOrigin) {
-      for (const NodeId node : TakeReplicas(in)) partition.former.push_back({node, 1});
-      // Before it was kept, a move could be called off to the nodes it came from, in any order.
-      partition.origin = partition.previous;
-      continue;
-    }
     partition.former.resize(in->TakeCount(kMaxElements, kDeparturesBytes));
     for (Departures& departures : partition.former) {
       departures.node = in->TakeId<NodeId>();
       departures.count = in->Take<uint32_t>();
     }
     partition.origin = TakeReplicas(in);
-    if (version >= kFirstWithMoves) partition.moves = in->Take<uint32_t>();
+    partition.moves = in->Take<uint32_t>();
     if (version < kFirstWithSettings) continue;
     partition.pinned = TakeBool(in);
     partition.cause = TakeMoveCause(in);
@@ -197,7 +189,6 @@ void PutSettings(WireWriter* out, const MetadataImage& image) {
   const std::vector<ClientCommand> commands = image.clients().AsCommands();
   out->PutCount(commands.size());
   for (const ClientCommand& command : commands) PutClientCommand(out, command);
-  if (image.cluster_version() < kArchiveLeaseVersion) return;
   const ArchiveLease& lease = image.archive_lease();
   for (const uint64_t number :
        {lease.epoch, lease.renewals, lease.floor.term.value, lease.floor.next_group.value, lease.first_contested.value})
@@ -217,7 +208,7 @@ ClientState TakeClients(WireReader* in) {
 
 void TakeSettings(WireReader* in, uint32_t format, ImageEditor* editor) {
   const auto version = in->Take<ClusterVersion>();
-  if (FormatsOf(version).snapshot != format) in->Fail();
+  if (version < kFirstClusterVersion) in->Fail();
   editor->SetClusterVersion(version);
   editor->SetBalancerPaused(TakeBool(in));
   editor->SetPrimaryDatacenter(in->TakeString(kMaxHostBytes));
@@ -247,10 +238,9 @@ void TakeKeptTopics(WireReader* in, ImageEditor* editor) {
 }  // namespace
 
 Bytes EncodeImage(const MetadataImage& image) {
-  const uint32_t format = FormatsOf(image.cluster_version()).snapshot;
   WireWriter out;
   out.Put(kMagic);
-  out.Put(format);
+  out.Put(kSnapshotFormat);
   out.Put(image.version());
   out.Put(image.cluster_id());
   out.Put(image.next_group_id());
@@ -267,13 +257,12 @@ Bytes EncodeImage(const MetadataImage& image) {
     out.Put(broker.rack);
     out.Put(broker.rpc_address);
     out.Put(static_cast<uint8_t>(broker.leaving ? 1 : 0));
-    if (format < kFirstWithSettings) continue;
     out.Put(static_cast<uint8_t>(broker.maintenance));
     PutEndpoints(&out, broker.listeners);
     out.Put(broker.datacenter);
     out.Put(static_cast<uint8_t>(broker.wanted_mode));
     out.Put(static_cast<uint8_t>(broker.given_up));
-    if (format >= kFirstWithLease) PutStorageClasses(&out, broker.storage_classes);
+    PutStorageClasses(&out, broker.storage_classes);
   }
   size_t retired = 0;
   image.ForEachRetired([&retired](NodeId, uint32_t) { ++retired; });
@@ -283,7 +272,7 @@ Bytes EncodeImage(const MetadataImage& image) {
     out.Put(generation);
   });
   out.PutCount(image.topic_count());
-  image.ForEachTopic([&](const TopicPtr& topic) { PutTopic(&out, *topic, format); });
+  image.ForEachTopic([&](const TopicPtr& topic) { PutTopic(&out, *topic); });
   size_t ranges = 0;
   image.ForEachDeletedRange([&ranges](GroupId, GroupId) { ++ranges; });
   out.PutCount(ranges);
@@ -291,7 +280,7 @@ Bytes EncodeImage(const MetadataImage& image) {
     out.Put(first);
     out.Put(last);
   });
-  if (format >= kFirstWithSettings) PutSettings(&out, image);
+  PutSettings(&out, image);
   image.kept_topics().ForEach([&out](const TopicId&, const KeptTopicPtr& topic) { PutKeptTopic(&out, *topic); });
   out.Put(Crc32c(out.bytes()));
   return Bytes::Copy(out.bytes());
@@ -304,7 +293,7 @@ Result<ImagePtr> DecodeImage(ByteView bytes) {
   WireReader in(body);
   if (in.Take<uint32_t>() != kMagic) return Corrupt("not one");
   const auto version = in.Take<uint32_t>();
-  if (version < 1 || version > FormatsOf(kNewestClusterVersion).snapshot) {
+  if (version < kFirstFormat || version > kSnapshotFormat) {
     return Error{ErrorCode::kUnsupportedVersion, "metadata snapshot of format " + std::to_string(version)};
   }
   ImageEditor editor(*MetadataImage::Empty());

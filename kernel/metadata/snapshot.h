@@ -8,8 +8,9 @@
 
 namespace chronik::metadata {
 
-// In the format of the image's cluster version, with a CRC; equal images give equal bytes. Any thread: an image never
-// changes.
+inline constexpr uint32_t kSnapshotFormat = 5;
+
+// With a CRC; equal images give equal bytes. Any thread: an image never changes.
 Bytes EncodeImage(const MetadataImage& image);
 
 // kCorrupt if damaged, cut short or inconsistent in itself; kUnsupportedVersion if written by a newer format.

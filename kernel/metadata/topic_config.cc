@@ -49,26 +49,10 @@ CompressionType CompressionOf(std::string_view name) {
   return CompressionType::kProducer;
 }
 
-Status CheckThrottledReplicas(std::string_view name, std::string_view value, ClusterVersion version) {
-  if (!ParseThrottledReplicas(value)) {
-    return Error{ErrorCode::kInvalidConfig, "invalid value '" + std::string(value) + "' for " + std::string(name) +
-                                                ": must be '*', or a list of partition:broker"};
-  }
-  const Status allowed = RequireVersion(version, kSelfManagingVersion, name);
-  if (allowed.ok() || TrimConfigValue(value).empty()) return {};
-  return Error{ErrorCode::kInvalidConfig, allowed.error().message};
-}
-
-// The cluster version from which all nodes honour a value other than the default.
-std::optional<ClusterVersion> VersionOfTopicConfig(std::string_view name) {
-  if (name == "remote.storage.enable" || name.starts_with("local.retention.")) return kArchiveVersion;
-  if (name.starts_with("remote.log.")) return kSegmentsVersion;
-  if (name == "durability") return kDeferredSyncVersion;
-  if (name == kDeadLetterOptIn) return kShareVersion;
-  if (name == "storage.class") return kStoresVersion;
-  if (name == kDeletionProtection) return kDeletionGuardVersion;
-  if (name.starts_with(kValidatorConfig)) return kValidatorVersion;
-  return std::nullopt;
+Status CheckThrottledReplicas(std::string_view name, std::string_view value) {
+  if (ParseThrottledReplicas(value)) return {};
+  return Error{ErrorCode::kInvalidConfig, "invalid value '" + std::string(value) + "' for " + std::string(name) +
+                                              ": must be '*', or a list of partition:broker"};
 }
 
 // As in Kafka, -1 is no limit, and -2 is the value of the total.
@@ -103,7 +87,7 @@ Status CheckReadOnlyTier(const std::string& unit, int64_t local, int64_t total) 
 const ConfigKey* FindTopicConfig(std::string_view name) { return FindIn(TopicConfigKeys(), name); }
 const ConfigKey* FindBrokerConfig(std::string_view name) { return FindIn(BrokerConfigKeys(), name); }
 
-Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVersion version) {
+Status CheckTopicConfig(std::string_view name, std::string_view value) {
   const ConfigKey* key = FindTopicConfig(name);
   if (key == nullptr) {
     return Error{ErrorCode::kInvalidConfig, "unknown topic config '" + std::string(name) + "'"};
@@ -112,19 +96,15 @@ Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVe
   if (name == "compression.gzip.level" && ParseConfigInteger(value) == 0)
     return Error{ErrorCode::kInvalidConfig, "invalid value '0' for compression.gzip.level: must be 1 to 9, or -1"};
   if (name == kLeaderThrottledReplicas || name == kFollowerThrottledReplicas)
-    return CheckThrottledReplicas(name, value, version);
-  if (const auto needed = VersionOfTopicConfig(name); needed && !SameConfigValue(*key, value, key->default_value)) {
-    if (const Status allowed = RequireVersion(version, *needed, name); !allowed.ok())
-      return Error{ErrorCode::kInvalidConfig, allowed.error().message};
-  }
+    return CheckThrottledReplicas(name, value);
   if (key->use != ConfigUse::kRefused || SameConfigValue(*key, value, key->default_value)) return {};
   return Error{ErrorCode::kInvalidConfig,
                std::string(name) + " has no effect in this release yet, so it can only be '" +
                    std::string(key->default_value) + "', its default, not '" + std::string(value) + "'"};
 }
 
-Status CheckTopicConfigs(const ConfigMap& configs, ClusterVersion version) {
-  for (const auto& [name, value] : configs) CHRONIK_RETURN_IF_ERROR(CheckTopicConfig(name, value, version));
+Status CheckTopicConfigs(const ConfigMap& configs) {
+  for (const auto& [name, value] : configs) CHRONIK_RETURN_IF_ERROR(CheckTopicConfig(name, value));
   return CheckCompactionLags(configs);
 }
 

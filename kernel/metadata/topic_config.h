@@ -17,7 +17,6 @@ namespace chronik::metadata {
 
 inline constexpr const char* kDeadLetterOptIn = "errors.deadletterqueue.group.enable";
 inline constexpr const char* kValidatorConfig = "validator";  // also the prefix of its other configs
-inline constexpr ClusterVersion kValidatorVersion = 4;
 
 // The values are those of DescribeConfigs (KIP-226).
 enum class ConfigType : int8_t {
@@ -61,8 +60,8 @@ const ConfigKey* FindBrokerConfig(std::string_view name);
 
 // Whether a client may set this now. kInvalidConfig, with the reason: an unknown name, a malformed or disallowed value,
 // or a value other than the default for a config that is refused (ConfigUse) or needs a newer cluster version.
-Status CheckTopicConfig(std::string_view name, std::string_view value, ClusterVersion version = kNewestClusterVersion);
-Status CheckTopicConfigs(const ConfigMap& configs, ClusterVersion version = kNewestClusterVersion);
+Status CheckTopicConfig(std::string_view name, std::string_view value);
+Status CheckTopicConfigs(const ConfigMap& configs);
 // Whether the configs of tiered storage fit each other and the broker. kInvalidConfig, with the reason.
 Status CheckTiering(const ConfigMap& configs, bool has_sink);
 // kInvalidConfig if the least lag exceeds the greatest.

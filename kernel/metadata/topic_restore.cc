@@ -21,7 +21,6 @@ KeptTopicPtr KeptFrom(const Topic& topic, const DeleteAndKeepTopic& command) {
 KeptTopicPtr AsRestoreSource(const Topic& topic) { return KeptFrom(topic, {}); }
 
 bool IsNameKept(const MetadataImage& image, const std::string& name) {
-  if (image.cluster_version() < kFullBackupVersion) return false;
   bool found = false;
   image.kept_topics().ForEach([&](const TopicId&, const KeptTopicPtr& kept) { found = found || kept->name == name; });
   return found;

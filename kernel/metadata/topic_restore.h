@@ -11,8 +11,7 @@
 
 namespace chronik::metadata {
 
-// From this version on, archive.keep_deleted also keeps deleted records, and the name and the group offsets of a
-// deleted topic. The archive has receipts, and can be flushed.
+// The archive of a cluster has receipts from this version on.
 inline constexpr ClusterVersion kFullBackupVersion = 5;
 
 // Hidden configs of a topic that is being restored.

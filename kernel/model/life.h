@@ -23,7 +23,7 @@ struct Life {
   bool established = false;                    // the log store has held the metadata
   std::string cluster_id = {};                 // empty until the node has learned it
   std::map<NodeId, uint64_t> cofounders = {};  // generation 0: the incarnations that agreed to found with this one
-  metadata::ClusterVersion cluster_version = metadata::kFirstClusterVersion;  // the highest that it has applied
+  metadata::ClusterVersion cluster_version = metadata::kOldestClusterVersion;  // raised as the image's rises
   Stamps stamps = {};
   uint64_t sink_epoch = 0;  // of the newest lease marker that the node has seen in its sink
   // The files are copies of those that the node wrote, and its replicas have not caught up with all others since.

@@ -82,23 +82,13 @@ std::string WhyNotDynamic(const std::string& name, const model::Settings& settin
   return "chronik has no broker config " + quoted + "; configuration.md of the manual lists its own settings";
 }
 
-// Older nodes take a rate of 0 for no limit.
-Status CheckZeroRate(const std::string& name, const std::string& value, metadata::ClusterVersion version) {
-  constexpr metadata::ClusterVersion kZeroRateVersion = 5;
-  const bool is_rate = name.ends_with(".throttled.rate") || name == metadata::kStoreMoveRate;
-  if (!is_rate || metadata::ParseConfigInteger(value) != 0) return {};
-  return metadata::RequireVersion(version, kZeroRateVersion, name + "=0");
-}
-
-Result<std::string> ValueOfBrokerConfig(const model::ConfigChange& change, metadata::ClusterVersion version,
-                                        const model::Settings& settings) {
+Result<std::string> ValueOfBrokerConfig(const model::ConfigChange& change, const model::Settings& settings) {
   const auto keys = metadata::DynamicBrokerConfigKeys();
   const auto key = std::ranges::find(keys, change.name, &metadata::ConfigKey::name);
   if (key == keys.end()) return Error{ErrorCode::kInvalidArgument, WhyNotDynamic(change.name, settings)};
   // Kafka answers INVALID_REQUEST to a bad value of a broker config, and INVALID_CONFIG to that of a topic or a group.
   auto value = ScalarValue(*key, change);
-  const Status valid = value.ok() ? CheckZeroRate(change.name, *value, version) : Status(value.error());
-  if (!valid.ok()) return Error{ErrorCode::kInvalidArgument, valid.error().message};
+  if (!value.ok()) return Error{ErrorCode::kInvalidArgument, value.error().message};
   return value;
 }
 
@@ -159,8 +149,7 @@ Result<metadata::SetTopicConfigs> PlanConfigs(const metadata::MetadataImage& ima
   const metadata::ConfigMap after = metadata::ChangedConfigs(topic->configs, command);
   for (const std::string_view name : names) {
     const auto value = after.find(std::string(name));
-    if (value != after.end())
-      CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfig(name, value->second, image.cluster_version()));
+    if (value != after.end()) CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfig(name, value->second));
   }
   CHRONIK_RETURN_IF_ERROR(metadata::CheckConfigsUnclaimed(*topic, after));
   if (names.contains("min.compaction.lag.ms") || names.contains("max.compaction.lag.ms"))
@@ -193,7 +182,7 @@ Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metada
       if (configured && image.broker_configs().at(node).contains(one.name)) command.remove.push_back(one.name);
       continue;
     }
-    const auto value = ValueOfBrokerConfig(one, image.cluster_version(), settings);
+    const auto value = ValueOfBrokerConfig(one, settings);
     if (!value.ok()) return value.error();
     command.set.emplace(one.name, *value);
   }
@@ -203,19 +192,8 @@ Result<std::optional<metadata::SetBrokerConfigs>> PlanBrokerConfigs(const metada
   }
   if (command.set.empty() && command.remove.empty()) return std::optional<metadata::SetBrokerConfigs>();
   if (!exists) return Error{ErrorCode::kInvalidArgument, "there is no broker '" + change.broker + "'"};
-  if (command.set.contains(metadata::kDeleteTopicEnable)) {
-    if (node != NodeId{})
-      return Error{ErrorCode::kInvalidArgument,
-                   "delete.topic.enable can only be set for all brokers (--entity-default)"};
-    const Status known = metadata::RequireVersion(image.cluster_version(), metadata::kDeletionGuardVersion,
-                                                  metadata::kDeleteTopicEnable);
-    if (!known.ok()) return Error{ErrorCode::kInvalidConfig, known.error().message};
-  }
-  const Status allowed = command.set.contains(metadata::kCleanerBackoff)
-                             ? metadata::RequireVersion(image.cluster_version(), metadata::kCleanerBackoffVersion,
-                                                        metadata::kCleanerBackoff)
-                             : metadata::CheckVersion(command, image.cluster_version());
-  if (!allowed.ok()) return Error{ErrorCode::kInvalidConfig, allowed.error().message};
+  if (command.set.contains(metadata::kDeleteTopicEnable) && node != NodeId{})
+    return Error{ErrorCode::kInvalidArgument, "delete.topic.enable can only be set for all brokers (--entity-default)"};
   return std::optional(std::move(command));
 }
 
@@ -236,14 +214,12 @@ Result<metadata::ChangeGroupConfigs> PlanGroupConfigs(const metadata::MetadataIm
     if (one.how == How::kDelete) continue;
     const auto value = ScalarValue(*key, ResolveListChange(*key, image.clients().group_configs.Find(group), one));
     if (!value.ok()) return value.error();
-    if (type->check != nullptr) CHRONIK_RETURN_IF_ERROR(type->check(one.name, *value, image.cluster_version()));
+    if (type->check != nullptr) CHRONIK_RETURN_IF_ERROR(type->check(one.name, *value));
     entry->second = *value;
   }
   for (const metadata::GroupConfigs& type : types) {
     for (const metadata::ConfigKey& key : type.keys) {
-      const bool settable =
-          type.check == nullptr || type.check(key.name, key.default_value, image.cluster_version()).ok();
-      if (replace && settable && IsReplaced(key)) command.configs.try_emplace(std::string(key.name));
+      if (replace && IsReplaced(key)) command.configs.try_emplace(std::string(key.name));
     }
     CHRONIK_RETURN_IF_ERROR(CheckGroupTiming(image, command, type, static_configs));
   }
@@ -257,9 +233,6 @@ Result<metadata::ChangeResourceConfigs> PlanResourceConfigs(const metadata::Meta
                                                             bool replace) {
   const std::string noun = type.noun;
   if (name.empty()) return Error{ErrorCode::kInvalidArgument, "a " + noun + " needs a name"};
-  const Status allowed =
-      metadata::RequireVersion(image.cluster_version(), metadata::kResourceConfigsVersion, "a " + noun);
-  if (!allowed.ok()) return Error{ErrorCode::kInvalidConfig, allowed.error().message};
   metadata::ChangeResourceConfigs command{{type.type, name}, {}};
   const metadata::ConfigMap* const before = image.clients().resource_configs.Find(command.resource);
   metadata::ConfigMap after = before != nullptr && !replace ? *before : metadata::ConfigMap();

@@ -17,15 +17,8 @@ std::vector<metadata::Command> CommandsFor(const metadata::MetadataImage& image,
         {{move.partition, move.to}, topic->partitions[static_cast<size_t>(move.partition.value)].moves, move.cause});
   }
   std::vector<metadata::Command> commands;
-  for (auto& [name, planned] : by_topic) {
-    if (image.cluster_version() >= metadata::kSelfManagingVersion) {
-      commands.emplace_back(std::move(planned));
-      continue;
-    }
-    metadata::ReassignPartitions plain{planned.id, {}};
-    for (const metadata::PlannedMove& move : planned.moves) plain.partitions.push_back(move.to);
-    commands.emplace_back(std::move(plain));
-  }
+  commands.reserve(by_topic.size());
+  for (auto& [name, planned] : by_topic) commands.emplace_back(std::move(planned));
   return commands;
 }
 

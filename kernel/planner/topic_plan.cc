@@ -168,7 +168,7 @@ Result<metadata::CreateTopic> PlanTopic(const metadata::MetadataImage& image, co
       return Error{ErrorCode::kInvalidConfig, "config '" + name + "' is given twice"};
     }
   }
-  CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfigs(command.configs, image.cluster_version()));
+  CHRONIK_RETURN_IF_ERROR(metadata::CheckTopicConfigs(command.configs));
   CHRONIK_RETURN_IF_ERROR(
       metadata::AddDefaultPolicy(topic.name, settings.static_configs, image.cluster_version(), command.configs));
   CHRONIK_RETURN_IF_ERROR(metadata::CheckTiering(command.configs, settings.archive.enabled));

@@ -131,19 +131,6 @@ class Files(SecurityTest):
             cluster.nodes[1].await_log("the same secret in its secret_file")
             self.assertIn("like a comment", stranger.log)
 
-    def test_a_cluster_that_runs_on_a_comment_gets_through_its_upgrade(self):
-        cluster = Cluster()
-        for node in cluster.nodes.values():
-            node.args.append("--version-compat=v1.x")
-            configure(node, "transport", tls="required", secret_file=self.write("comment", COMMENT))
-        with cluster:
-            for node in cluster.nodes.values():
-                await_healthy(cluster.nodes.values())
-                configure(node, "transport", tls="required", secret_file=self.write("secret", COMMENT + SECRET))
-                node.restart()
-                self.assertIn("remove the comment", node.log)
-            await_healthy(cluster.nodes.values())
-
     def test_the_check_names_each_file_that_stops_the_start(self):
         locked = self.saved_as(KEY_FORMS["encrypted key"]) | {"tls_key_password_file": ""}
         absent, short, nodes = self.files / "absent", self.write("short", "abc\ndef\n"), {"tls": "required"}

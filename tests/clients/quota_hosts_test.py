@@ -40,10 +40,6 @@ class QuotaHosts(unittest.TestCase):
         self.assertEqual(self.alter(remove=True)["error_code"], 0)
         wait_until(self.a_burst_is_served, 30, "all connections are served")
 
-    def test_a_host_name_waits_for_the_upgrade(self):
-        self.start("--version-compat=4")
-        self.assertIn("needs cluster version 5", self.alter()["error_message"])
-
 
 if __name__ == "__main__":
     unittest.main(verbosity=2)

@@ -352,21 +352,6 @@ class OneNode(ClusterTest):
             self.assertIn("data", self.run_ctl(node, "--config", node.root / "stores.toml", "log", "dump", "--set-aside-in", "a",
                                                "--group", 2))
 
-    def test_stores_wait_for_the_upgrade(self):
-        with give_stores(Chronikd(["--version-compat=2"]), a="fast") as node:
-            await_named(node, "store 'a' is unused")
-            create(node.address, "t", "default")
-            acked = write(node, "t")
-            with self.assertRaisesRegex(confluent_kafka.KafkaException, "needs cluster version 3"):
-                set_class(node.address, "t", "fast")
-            node.args.remove("--version-compat=2")
-            node.restart()
-            self.run_ctl(node, "cluster", "upgrade", "finalize")
-            node.await_log("store 'a' is online")
-            set_class(node.address, "t", "fast")
-            await_replicas(node, a=1)
-            self.assertEqual(read_all(node.address, "t"), acked)
-
     @needs_frozen
     def test_plugins_of_earlier_abis_serve_as_any_store(self):
         for abi in ("1_0", "1_1", "1_2", "1_3", "1_4"):

@@ -6,6 +6,7 @@ foreach(plugin IN ITEMS log_wal log_memory metrics_prometheus transport_tcp tran
   endif()
 endforeach()
 chronik_python_test(compat_data_test FILE stored_data_test.py TIMEOUT 600 LABEL compat TESTS Recorded)
+chronik_python_test(compat_migration_test FILE migration_test.py TIMEOUT 600 LABEL compat TESTS Migration)
 chronik_python_test(compat_stretched_test FILE stretched_data_test.py TIMEOUT 600 LABEL compat TESTS Recorded)
 chronik_python_test(compat_linked_test FILE linked_data_test.py TIMEOUT 600 LABEL compat TESTS Recorded)
 chronik_python_test(compat_sdk_test FILE sdk_test.py TIMEOUT 600 LABEL compat TESTS Current)

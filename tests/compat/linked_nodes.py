@@ -8,7 +8,7 @@ from chronik_process import BUILD, wait_until
 from cluster_nodes import admin
 from programs import Broker
 from share_members import ShareMember
-from stored_nodes import CONFIG, StoredNodes
+from stored_nodes import CONFIG, MIGRATE, StoredNodes
 from wire_client import Client
 
 # The recordings, by the plugin of their store "fast".
@@ -56,6 +56,7 @@ class LinkedNodes(StoredNodes):
         fcntl.flock(self.resources.enter_context((archive.parent / LINKED["log_wal"]).open()), fcntl.LOCK_EX)
         expected = super().unpack(archive)
         self.source.host = expected["source_host"]
+        self.source.env |= {MIGRATE: "true"} if MIGRATE in self.nodes[1].env else {}
         return expected
 
     def get(self, name, number=1):

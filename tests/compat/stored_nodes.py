@@ -3,6 +3,7 @@
 
 import concurrent.futures
 import contextlib
+import hashlib
 import io
 import json
 import pathlib
@@ -13,8 +14,10 @@ import tempfile
 from chronik_process import BUILD, free_ports, wait_until
 from cluster_nodes import admin
 from programs import Broker
+from releases import RELEASES
 from wire_client import Client
 
+MIGRATE = "CHRONIK_BROKER_MIGRATE"
 SIZES = {"one_node_stopped": 1, "three_nodes_killed": 3}
 
 # Stored record timestamps and open transactions are overdue from the day they are recorded. Nothing may act on that during a
@@ -42,6 +45,10 @@ snapshot_min_interval_entries = 10
 journal_file_size = "1MiB"
 segment_size = "1MiB"
 """
+
+
+def contents(directory):
+    return {path: hashlib.sha256(path.read_bytes()).digest() if path.is_file() else None for path in directory.rglob("*")}
 
 
 def anonymous(member):
@@ -142,7 +149,9 @@ class StoredNodes:
                 tar.add(folder, folder.relative_to(self.root), filter=anonymous)
 
     def unpack(self, archive):
-        """Gives the nodes the data directories of an archive, and returns its expected.json."""
+        """Gives the nodes the data directories of an archive, and returns its expected.json. Older ones get to migrate."""
+        for node in self.nodes.values() if archive.parent in RELEASES[:-1] else ():
+            node.env[MIGRATE] = "true"
         with tarfile.open(archive) as tar:
             tar.extraction_filter = getattr(tarfile, "data_filter", None)
             tar.extractall(self.root)

@@ -2,11 +2,10 @@
 """Goal: until an upgrade is finalized every node can go back, and afterwards the old software changes nothing. (S21)
 
 Method: three nodes go up, back and up again under load, while topics are created and moved. The old software is this build with
---version-compat=v1.x, or the last release's own programs.
+--version-compat=v5.x, or the last release's own programs.
 """
 
 import contextlib
-import hashlib
 import itertools
 import json
 import struct
@@ -18,11 +17,11 @@ from chronik_process import BUILD, deadline_for, free_ports, wait_until
 from cluster_nodes import ClusterTest, Writer, admin, await_healthy, ctl, read_all, request
 from releases import LAST, build_of
 from secure_nodes import ALL, TOPIC, Authority, allow, connect, set_password
-from stored_nodes import StoredNodes
+from stored_nodes import StoredNodes, contents
 
 NEEDS_OPERATOR = 78
 INVALID_UPDATE_VERSION = 95
-CEILING = "--version-compat=v1.x"
+CEILING = "--version-compat=v5.x"
 
 
 def update_features(node, level):
@@ -30,23 +29,6 @@ def update_features(node, level):
     name = b"cluster.version"
     body = b"\0" + struct.pack(">i", 60000) + bytes([2, len(name) + 1]) + name + struct.pack(">hb", level, 1) + b"\0\0\0"
     return struct.unpack_from(">h", request(node, 57, 1, body), 9)[0]
-
-
-def contents(directory):
-    return {path: hashlib.sha256(path.read_bytes()).digest() if path.is_file() else None for path in directory.rglob("*")}
-
-
-def journal_versions(node):
-    versions = set()
-    for path in (node.data_dir / "log_store" / "journal").glob("j-*"):
-        with contextlib.suppress(FileNotFoundError), path.open("rb") as file:  # a running node recycles them
-            versions.add(struct.unpack("<4sI", file.read(8))[1])
-    return versions
-
-
-def bulk_bytes(node):
-    return sum(float(line.split()[-1]) for line in node.http("/metrics")[1].splitlines()
-               if line.startswith("chronik_log_wal_bulk_bytes_total"))
 
 
 class Upgrade(ClusterTest):
@@ -90,7 +72,7 @@ class Upgrade(ClusterTest):
             self.assertEqual(producer.flush(deadline_for(60)), 0)
 
     def check_large_appends(self):
-        """The log store changes its format when the upgrade is finalized, and not before."""
+        """Each side recovers the appends that bypassed the other's journal."""
         with StoredNodes(1) as cluster:
             node, written = cluster.nodes[1], []
             self.install_old(node)
@@ -98,17 +80,14 @@ class Upgrade(ClusterTest):
             cluster.client.create_topic("large")
             for install in (self.install_new, self.install_old, self.install_new):
                 self.write_large(node, written)
-                self.assertEqual(journal_versions(node), {2})
                 node.kill()
                 install(node)
                 node.start(120)
             self.run_ctl(node, "cluster", "upgrade", "finalize")
-            for _ in ("when it is finalized", "after a restart"):
-                wait_until(lambda: self.write_large(node, written) or bulk_bytes(node) > 0, 60, "an append bypasses the journal")
-                self.assertIn(5, journal_versions(node))
-                node.kill()
-                self.run_ctl(node, "log", "verify")
-                node.start(120)
+            self.write_large(node, written)
+            node.kill()
+            self.run_ctl(node, "log", "verify")
+            node.start(120)
             self.check_refuses(node)
             self.assertTrue(read_all(node.address, "large") == written)
 
@@ -124,14 +103,13 @@ class Upgrade(ClusterTest):
             cluster.client.create_topic("load", 2)
             writers = [Writer(addresses, "load", partition, 100) for partition in (0, 1)]
             self.roll(cluster, self.install_new, (1, 2))
-            self.assertIn("node 3 supports only version 1", ctl(one, "cluster", "upgrade", "finalize").stderr)
-            self.assertEqual(update_features(two, 2), INVALID_UPDATE_VERSION)
-            self.assertIn("chronikctl cluster upgrade finalize", ctl(one, "balance", "pause").stderr)
+            self.assertIn("node 3 supports only version 5", ctl(one, "cluster", "upgrade", "finalize").stderr)
+            self.assertEqual(update_features(two, 6), INVALID_UPDATE_VERSION)
             self.roll(cluster, self.install_new, (3,))
             self.await_warning(one, "upgrade_pending")
             self.roll(cluster, self.install_old, (3, 1, 2))
             self.roll(cluster, self.install_new, (2, 3, 1))
-            self.assertEqual(update_features(two, 2), 0)
+            self.assertEqual(update_features(two, 6), 0)
             self.assertIn("cluster version 6", self.run_ctl(one, "cluster", "upgrade", "finalize"))
             for node in cluster.nodes.values():
                 wait_until(lambda node=node: json.loads((node.data_dir / "identity.json").read_text())["version"] == 6, 30,
@@ -163,11 +141,8 @@ class WithCeiling(Upgrade):
 
 
 class WithRelease(Upgrade):
-    """`install_old` holds the last release at cluster version 1, as if no upgrade had ever been finalized."""
-
     def install_old(self, node):
         node.programs = build_of(LAST.name)
-        node.args.append(CEILING)
 
     def test_up_back_up_finalize(self):
         self.check_up_back_up_finalize()
@@ -175,7 +150,24 @@ class WithRelease(Upgrade):
     def test_large_appends(self):
         self.check_large_appends()
 
-    def test_up_and_back_at_the_cluster_version_of_the_release(self):
+    def test_an_empty_node_does_not_raise_a_cluster_that_is_too_old(self):
+        with StoredNodes(3, build_of(LAST.name)) as cluster:
+            for node in cluster.nodes.values():
+                node.args.append("--version-compat=4")
+            cluster.start()
+            for node in cluster.nodes.values():
+                node.args.pop()
+                node.restart()
+            await_healthy(cluster.nodes.values())
+            node.kill()
+            node.data_dir.rename(node.root / "lost")
+            node.programs, node.env["CHRONIK_CLUSTER_JOIN_TIMEOUT"] = BUILD, "5s"
+            node.launch()
+            node.process.wait(deadline_for(30))
+            self.assertIn("its cluster version is too old", node.log)
+            self.assertEqual(admin(cluster.nodes[1], "GET", "/v1/cluster/upgrade")[1]["cluster_version"], 4)
+
+    def test_up_and_back_with_large_appends(self):
         self.topics, old = itertools.count(), build_of(LAST.name)
         with StoredNodes(3, old) as cluster:
             addresses = ",".join(node.address for node in cluster.nodes.values())

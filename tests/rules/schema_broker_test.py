@@ -81,13 +81,6 @@ class InABroker(ClusterTest):
                 with contextlib.closing(connect(broker.address)) as client:
                     self.assertEqual([bad["batch_index"] for bad in produce(client, "t", batch)["record_errors"]], [count])
 
-    def test_older_nodes_could_not_be_lenient(self):
-        with MockRegistry() as registry, broker_with("--version-compat=4", schemas=registry.url) as broker:
-            create_topic(broker, "t", "validator=schemas")
-            refusal = set_mode(broker, "lenient")
-            self.assertEqual(refusal["error_code"], INVALID_CONFIG)
-            self.assertIn("cluster version 5", refusal["error_message"])
-
     def test_a_schema_outlives_its_process(self):
         with MockRegistry() as registry, broker_with(schemas=registry.url) as broker:
             prefix = registry.register("JSON", {"type": "number"})

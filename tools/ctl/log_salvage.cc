@@ -131,9 +131,6 @@ GroupId FindOnlyReplica(const metadata::MetadataImage& image, const LogSelector&
   const metadata::Partition& partition = topic->partitions[static_cast<size_t>(selector.partition)];
   if (partition.Holders() != std::vector{self})
     throw Failure(kFailed, "the partition has replicas on other nodes; start this node, and it is repaired from them");
-  if (const Status allowed = metadata::RequireVersion(image.cluster_version(), metadata::kGapVersion, "log salvage");
-      !allowed.ok())
-    throw Failure(kFailed, allowed.error().message);
   return partition.group;
 }
 

@@ -15,6 +15,7 @@
 #include "kernel/host/metrics.h"
 #include "kernel/host/plugin_instance.h"
 #include "kernel/host/tasks.h"
+#include "kernel/main/migration.h"
 #include "kernel/main/setup.h"
 #include "kernel/main/store_label.h"
 #include "kernel/main/store_owner.h"
@@ -154,6 +155,10 @@ OfflineStore::OfflineStore(const Globals& globals, const std::string& set_aside_
   if (!std::filesystem::is_directory(directory))
     throw Failure(kNotFound, "there is no log in " + directory.parent_path().string() + "; is --data-dir right?");
   ActAsOwnerOf(directory);
+  if (const auto identity = main::ReadIdentity(directory.parent_path()); identity.ok()) {
+    if (const Status migrated = main::CheckMigrated(directory.parent_path(), *identity); !migrated.ok())
+      Throw(migrated.error());
+  }
   const auto setup = main::SetUp(BrokersCommandLine(globals), config::ProgramSchema());
   if (!setup.ok()) throw Failure(kUsage, setup.error().message);
   impl_->Start(setup->plugins.at("log_store"), setup->settings.log_store, directory);

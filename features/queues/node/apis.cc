@@ -23,7 +23,7 @@ void AddShareApis(queues::QueueService& service, Rows& rows) {
   };
   for (const ApiEntry& api : apis) rows.Add(api);
   constexpr int16_t kWithDeadLetters = 2;  // KIP-1191
-  rows.features.push_back({"share.version", kWithDeadLetters, metadata::kShareVersion});
+  rows.features.push_back({"share.version", kWithDeadLetters});
   rows.group_configs.push_back({metadata::ShareConfigKeys(), metadata::kShareHeartbeatInterval,
                                 metadata::kShareSessionTimeout, &metadata::CheckShareConfig});
 }

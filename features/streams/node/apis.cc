@@ -11,7 +11,7 @@ void AddStreamsApis(const streams::StreamsService& service, Rows& rows) {
                     Rule(kReadGroup, kDescribeTopic, kCreateTopic, kCreateCluster)});
   rows.Add(
       ApiEntry{89, "StreamsGroupDescribe", 0, 1, &HandleStreamsGroupDescribe, Rule(kDescribeGroup, kDescribeTopic)});
-  rows.features.push_back({"streams.version", 1, streams::kStreamsVersion});
+  rows.features.push_back({"streams.version", 1});
   rows.group_configs.push_back(service.config_keys().Row());
 }
 

@@ -17,19 +17,13 @@ constexpr std::chrono::seconds kListenersRetry{1};
 void ClientSettings::OnImage(const metadata::MetadataImage& image) {
   const metadata::Broker* const self = image.FindBroker(context_.self());
   if (registering_ || self == nullptr || self->listeners == context_.settings.listeners) return;
-  const Status allowed = metadata::CheckVersion(metadata::SetBrokerListeners{}, image.cluster_version());
-  if (allowed.ok()) {
-    registering_ = true;
-    timer_.Start(Duration(0), [this] { RegisterListeners(); });
-  } else if (context_.settings.clustered() && !std::exchange(warned_, true)) {
-    CHRONIK_LOG(kWarn) << "other nodes cannot send clients to this node's listeners: " << allowed.error().message;
-  }
+  registering_ = true;
+  timer_.Start(Duration(0), [this] { RegisterListeners(); });
 }
 
 bool ClientSettings::NeedsRegistration() const {
   const metadata::Broker* const self = metadata_.image()->FindBroker(context_.self());
-  return self != nullptr && self->listeners != context_.settings.listeners &&
-         metadata::CheckVersion(metadata::SetBrokerListeners{}, metadata_.image()->cluster_version()).ok();
+  return self != nullptr && self->listeners != context_.settings.listeners;
 }
 
 void ClientSettings::RegisterListeners() {

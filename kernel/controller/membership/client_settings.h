@@ -29,7 +29,6 @@ class ClientSettings {
   Context& context_;
   MetadataClient& metadata_;
   bool registering_ = false;
-  bool warned_ = false;
   Timer timer_;
 };
 

@@ -31,9 +31,9 @@ void ClusterGuard::OnHello(NodeId id, const cluster::Hello& hello) {
   // The hello may have been written before a notice that arrived on another connection.
   const bool outdated = hello.cluster_id.empty() && hello.incarnation == peer.identity.incarnation;
   peer.identity = {id, hello.incarnation, outdated ? peer.identity.cluster_id : hello.cluster_id};
-  peer.revision = hello.revision;
   peer.software = hello.software;
   peer.highest_version = hello.highest_cluster_version;
+  peer.runs_old_version = !hello.cluster_id.empty() && hello.cluster_version < metadata::kOldestClusterVersion;
   peer.present_until = {};
   Judge(peer);
 }
@@ -89,7 +89,7 @@ void ClusterGuard::TellUnidentifiedPeers() {
   const std::string& own = identity_.life().cluster_id;
   if (own.empty() || context_.stopping()) return;
   for (const auto& [id, peer] : peers_) {
-    if (!peer.up || peer.revision == 0 || peer.identity.cluster_id == own) continue;
+    if (!peer.up || peer.identity.cluster_id == own) continue;
     TellClusterId(id, true);
     timer_.Start(kClusterIdInterval, [this] { TellUnidentifiedPeers(); });
   }
@@ -116,11 +116,6 @@ void ClusterGuard::Send(GroupId group, replica::PeerMessage message) {
 membership::PeerIdentity ClusterGuard::IdentityOf(NodeId id) const {
   const auto found = peers_.find(id);
   return found != peers_.end() ? found->second.identity : membership::PeerIdentity{id, 0, ""};
-}
-
-uint16_t ClusterGuard::RevisionOf(NodeId id) const {
-  const auto found = peers_.find(id);
-  return found != peers_.end() ? found->second.revision : 0;
 }
 
 std::map<NodeId, metadata::ClusterVersion> ClusterGuard::SupportedVersions() const {

@@ -40,8 +40,8 @@ class ClusterGuard final : public replica::Peers {
 
   membership::PeerIdentity IdentityOf(NodeId id) const;
   std::string SoftwareOf(NodeId id) const { return peers_.contains(id) ? peers_.at(id).software : ""; }
-  // See cluster::Hello::revision.
-  uint16_t RevisionOf(NodeId id) const;
+  // Whether the peer's latest handshake has named a cluster, and a version below the oldest.
+  bool RunsOldVersion(NodeId id) const { return peers_.contains(id) && peers_.at(id).runs_old_version; }
   // The highest cluster version that each node supports, by its latest handshake. It includes this node.
   std::map<NodeId, metadata::ClusterVersion> SupportedVersions() const;
   // The peers that are now known to belong to other clusters, with their cluster ids.
@@ -50,8 +50,8 @@ class ClusterGuard final : public replica::Peers {
  private:
   struct Peer {
     membership::PeerIdentity identity;
-    uint16_t revision = 0;
     metadata::ClusterVersion highest_version = 0;  // 0: it has not been admitted
+    bool runs_old_version = false;
     std::string software;
     bool up = false;        // as the transport says, whatever its cluster
     Instant present_until;  // for a node of another cluster that is heard from and not connected

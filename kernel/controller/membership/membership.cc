@@ -110,6 +110,12 @@ void Membership::Step(const Bootstrap::Input& input) {
 }
 
 void Membership::Ask(NodeId peer) {
+  // An empty node has no broker.migrate to show, so it must not raise the version of a cluster that runs.
+  if (guard_.RunsOldVersion(peer)) {
+    const Error why{ErrorCode::kUnsupportedVersion,
+                    "its cluster version is too old; run `chronikctl cluster upgrade finalize` there first"};
+    return context_.executor.Post([this, peer, why] { Step(Bootstrap::Responded{peer, why}); });
+  }
   const metadata::RegisterBroker self = identity_.registration();
   cluster::Call<model::JoinResponse>(
       context_.calls, peer, cluster::Method::kJoin,
@@ -183,9 +189,9 @@ void Membership::Campaign(uint32_t attempts) {
 void Membership::OnMetadataReady() {
   if (context_.settings.clustered() || std::exchange(registering_, true)) return;
   const Status adopted = AdoptStandaloneLog();
+  if (!adopted.ok()) return Finish(adopted);
   // Without a proposal, the node can also start on a full disk.
-  if (!adopted.ok() || identity_.IsRegisteredIn(*metadata_.image())) return Finish(adopted);
-  ProposeClusterId();
+  identity_.IsRegisteredIn(*metadata_.image()) ? RaiseOldImage() : ProposeClusterId();
 }
 
 Status Membership::AdoptStandaloneLog() {
@@ -212,6 +218,7 @@ void Membership::ProposeClusterId() {
   if (life.generation != 0u || !life.cluster_id.empty()) return Register();
   metadata::ClusterVersion version = metadata::kNewestClusterVersion;
   for (const auto& [node, highest] : guard_.SupportedVersions()) version = std::min(version, highest);
+  version = std::max(version, metadata::kOldestClusterVersion);
   const std::string& chosen = context_.settings.chosen_cluster_id;
   if (!chosen.empty() && version < metadata::kChosenIdVersion)
     return Finish(Error{ErrorCode::kConfig, "cluster.id: all founders of the cluster need a release after 0.5.0"});
@@ -232,9 +239,25 @@ void Membership::Register() {
                       // A command that arrives inside a snapshot reports no effect.
                       const bool in_snapshot = metadata_.group()->snapshots_installed() != snapshots &&
                                                identity_.IsRegisteredIn(*metadata_.image());
-                      if (effect.ok() || in_snapshot) return Finish({});
+                      if (effect.ok() || in_snapshot) return RaiseOldImage();
                       Finish(Error{effect.error().code, "joining the cluster: " + effect.error().message});
                     });
+}
+
+// This waits for no dead broker: the nodes that can reach this one have all stored the oldest version already.
+void Membership::RaiseOldImage() {
+  const auto is_old = [this] { return metadata_.image()->cluster_version() < metadata::kOldestClusterVersion; };
+  if (!is_old()) return Finish({});
+  metadata::SetClusterVersion command{metadata::kOldestClusterVersion, {}};
+  for (const metadata::Broker& broker : metadata_.image()->Brokers()) command.checked.push_back(broker.replica());
+  CHRONIK_LOG(kInfo) << "migrating from cluster version " << metadata_.image()->cluster_version() << " to "
+                     << command.version;
+  metadata_.Propose(command, context_.settings.join_timeout, [this, is_old](const Result<metadata::Effect>& effect) {
+    if (context_.stopping()) return;
+    // kNotEnoughReplicas: a broker has joined meanwhile.
+    if (effect.ok() || !is_old() || effect.error().code == ErrorCode::kNotEnoughReplicas) return RaiseOldImage();
+    Finish(Error{effect.error().code, "raising the cluster version: " + effect.error().message});
+  });
 }
 
 void Membership::Finish(Status status) {
@@ -322,7 +345,7 @@ void Membership::OnJoinRequest(NodeId from, const model::JoinRequest& request,
   }
   const metadata::RegisterBroker command{from,         request.incarnation, std::nullopt,       request.host,
                                          request.port, request.rack,        request.rpc_address};
-  const std::string cluster_id = guard_.RevisionOf(from) > 0 ? image.cluster_id() : "";
+  const std::string cluster_id = image.cluster_id();
   metadata_.Propose(command, context_.settings.rpc_timeout,
                     [cluster_id, respond = std::move(respond)](const Result<metadata::Effect>& effect) mutable {
                       if (!effect.ok()) return respond(effect.error());

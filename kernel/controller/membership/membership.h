@@ -5,6 +5,7 @@
 //   2. The metadata log is opened.
 //   3. A founder proposes a cluster id.
 //   4. The node registers. Seeing that committed proves that it has caught up with the metadata.
+//   5. An image that is older than the oldest cluster version is raised to it.
 #pragma once
 
 #include <optional>
@@ -51,6 +52,7 @@ class Membership {
   Status AdoptStandaloneLog();
   void ProposeClusterId();
   void Register();
+  void RaiseOldImage();
   void Finish(Status status);
   void ReportWaiting();
   std::string WhyNotFounding() const;
