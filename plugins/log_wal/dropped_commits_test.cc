@@ -239,6 +239,31 @@ TEST_F(DroppedCommitsTest, AKillLosesNoDeferredAppend) {
   ExpectImage(1);
 }
 
+TEST_F(DroppedCommitsTest, AFailedSyncOfTheReceiptsMakesAKillAPowerCutOnlyUntilTheNextOne) {
+  Options options = Roomy();
+  options.receipt_sync_ns = 1'000'000;
+  for (const bool succeeds_again : {true, false}) {
+    Restart(options);
+    ASSERT_TRUE(rig_->Open(1).ok());
+    disk_->FailSync("/receipts");
+    disk_->HoldNextSync("/receipts");
+    Append(1, 1);
+    disk_->AwaitHeld();
+    for (int sync = 0; sync < 3; ++sync) {
+      Append(1, 1);
+      disk_->ReleaseAndHoldNextSync("/receipts");
+      disk_->AwaitHeld();
+      if (succeeds_again) disk_->FailSync("");
+    }
+    disk_->Disconnect();
+    disk_->Release();
+    rig_.reset();
+    disk_->FailSync("");
+    Boot(options);
+    EXPECT_EQ(KeptDeferred(1), succeeds_again);
+  }
+}
+
 TEST_F(DroppedCommitsTest, APowerCutMayLoseDeferredAppendsUntilTheHostForgetsIt) {
   PowerCut(Roomy());
   EXPECT_FALSE(KeptDeferred(1));

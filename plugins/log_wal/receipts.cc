@@ -40,16 +40,34 @@ Receipts::Found Receipts::Read() const {
 
 void Receipts::Open(uint64_t complete_run) {
   if (fs_.Open(path(), true, &file_) != 0) file_.reset();
-  WriteSlot(0, fs_.CacheId(), complete_run);
+  SetSlot(0, fs_.CacheId(), complete_run);
 }
 
-void Receipts::Write(uint32_t lane, uint64_t file_id, uint64_t sequence) { WriteSlot(1 + lane, file_id, sequence); }
+void Receipts::Write(uint32_t lane, uint64_t file_id, uint64_t sequence) { SetSlot(1 + lane, file_id, sequence); }
 
-// A failure is not fatal, since a full disk with copy-on-write causes one too.
+void Receipts::Revoke() { SetSlot(0, 0, 0); }
+
+// A failure is not fatal, since a full disk with copy-on-write causes one too. The stamp stays cleared until all slots
+// are known to be in the file again; otherwise every crash of this run would count as a power cut.
 void Receipts::Sync() {
-  if (file_ && file_->SyncData() != 0) Revoke();
+  for (size_t slot = 1; sync_has_failed_ && slot < slots_.size(); ++slot) WriteAgain(slot);
+  const bool failed = file_ && file_->SyncData() != 0;
+  if (failed) WriteSlot(0, 0, 0);
+  if (std::exchange(sync_has_failed_, failed) && !failed) WriteAgain(0);
   name_is_synced_ = name_is_synced_ || fs_.SyncDirectory(directory_) == 0;
   syncs_.store(false);
+}
+
+void Receipts::SetSlot(size_t slot, uint64_t key, uint64_t value) {
+  const std::scoped_lock lock(slots_[slot].mutex);
+  slots_[slot].key = key;
+  slots_[slot].value = value;
+  WriteSlot(slot, key, value);
+}
+
+void Receipts::WriteAgain(size_t slot) {
+  const std::scoped_lock lock(slots_[slot].mutex);
+  if (slots_[slot].key != 0) WriteSlot(slot, slots_[slot].key, slots_[slot].value);
 }
 
 // A file that lacks a receipt must not pass for complete.

@@ -6,6 +6,7 @@
 // it. It is evidence only: a note that is missing or old is no error. FORMAT.md has the bytes.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <map>
@@ -13,6 +14,7 @@
 #include <utility>
 
 #include "plugins/log_wal/file_system.h"
+#include "plugins/log_wal/lane_table.h"
 
 namespace chronik_log_wal {
 
@@ -33,17 +35,28 @@ class Receipts {
   // Returns whether the caller has to arrange for a Sync. It has not while an earlier one runs.
   bool ClaimSync() { return !syncs_.exchange(true); }
   void Sync();
-  // A write or a sync has failed, so the page cache may lose bytes while the machine keeps running.
-  void Revoke() { WriteSlot(0, 0, 0); }
+  // A write or a sync of a log has failed, so the page cache may lose bytes while the machine keeps running.
+  void Revoke();
 
  private:
+  // The last content of a slot. A failed sync may drop it from the page cache, and then it is written again.
+  struct Slot {
+    Mutex mutex;
+    uint64_t key = 0;
+    uint64_t value = 0;
+  };
+
   std::string path() const { return directory_ + "/receipts"; }
+  void SetSlot(size_t slot, uint64_t key, uint64_t value);
+  void WriteAgain(size_t slot);
   void WriteSlot(size_t slot, uint64_t key, uint64_t value);
 
   FileSystem& fs_;
   const std::string directory_;
   FilePtr file_;  // null if it could not be created, as on a full disk
   std::atomic<bool> syncs_{false};
+  std::array<Slot, 1 + kLanesMax> slots_;  // the stamp, then the lanes
+  bool sync_has_failed_ = false;
   bool name_is_synced_ = false;
 };
 
