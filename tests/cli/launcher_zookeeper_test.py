@@ -3,11 +3,12 @@
 
 import json
 import os
+import signal
 import unittest
 import uuid
 
 from chronik_process import free_ports
-from launched import READY, Launched, run
+from launched import READY, WITH_PROGRAMS, Launched, image_scripts, run
 from mock_zookeeper import MockZooKeeper
 
 
@@ -57,6 +58,15 @@ class Meeting(unittest.TestCase):
         self.assertEqual(refused.returncode, 78, refused.stderr)
         self.assertIn("has already started as a cluster of its own", refused.stderr)
         self.assertFalse(second.data_dir.exists())
+
+    def test_a_broker_says_that_it_waits_and_can_be_stopped(self) -> None:
+        node = self.broker(DEFAULT_REPLICATION_FACTOR="3", ZOOKEEPER_CONNECTION_TIMEOUT_MS="300000")
+        entrypoint = image_scripts(node.root) / "entrypoint"
+        node.command, node.env = lambda: [entrypoint], node.env | WITH_PROGRAMS
+        node.launch()
+        self.addCleanup(node.__exit__, None, None, None)
+        node.await_log("looking for other brokers")
+        self.assertEqual(node.terminate(), 128 + signal.SIGTERM)
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <csignal>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
@@ -127,6 +128,7 @@ std::optional<Error> FindCluster(const Options& options, const from_kafka::Seeke
   if (!IdAmong(seeker, voters)) {
     // A node that has run without the file is a single one.
     if (voters.empty() && (HoldsNode(directories.front()) || HoldsNode(options.default_data_dir))) return std::nullopt;
+    Say("looking for other brokers in ZooKeeper; they must reach this one at " + Printable(seeker.address.ToString()));
     const auto met = MeetOtherBrokers(seeker);
     if (!met.ok()) return met.error();
     if (!*met) return std::nullopt;
@@ -146,7 +148,8 @@ int Launch(Options options) {
   if (options.format) return Format(options, *inputs);
   if (const auto seeker = from_kafka::SeekerOf(*inputs)) {
     if (const auto error = FindCluster(options, *seeker, *inputs))
-      return Refuse("zookeeper.connect: " + error->message + "; " + from_kafka::kNameAllBrokers);
+      return Refuse("zookeeper.connect: " + error->message +
+                    ". A single broker needs no zookeeper.connect; otherwise " + from_kafka::kNameAllBrokers);
   }
   from_kafka::Translation translation = from_kafka::Translate(*inputs);
   if (!translation.has_broker_settings && !options.default_config.empty())
@@ -192,6 +195,8 @@ int Run(int argc, char** argv) {
 }  // namespace chronik::launcher
 
 int main(int argc, char** argv) {
+  // The first process of a container gets no signal for which it has no handler.
+  for (const int stop : {SIGINT, SIGTERM}) std::signal(stop, [](int signal) { ::_exit(128 + signal); });
   try {
     return chronik::launcher::Run(argc, argv);
   } catch (const std::exception& error) {

@@ -23,7 +23,7 @@ Result<std::optional<std::string>> MeetOtherBrokers(const from_kafka::Seeker& se
   for (; elapsed() < deadline; std::this_thread::sleep_for(kPollInterval)) {
     for (const config::HostPort& server : seeker.servers) {
       ZooKeeperSession session(server);
-      if (!session.ok() && (session.is_host_unknown() || server.IsLoopback())) continue;
+      if (!session.ok() && server.IsLoopback()) continue;
       const auto meeting_end = elapsed() + seeker.timeout + Meeting::kQuietTime;
       if (obstacle.empty()) deadline = meeting_end;
       obstacle = "ZooKeeper does not answer at " + server.ToString();

@@ -10,8 +10,8 @@
 
 namespace chronik::launcher {
 
-// The voters of the cluster, or none if there is no ZooKeeper: a compose file may have dropped it, and the one that
-// Testcontainers starts inside the image does not exist.
+// The voters of the cluster. None if ZooKeeper should be on this machine and is not: Testcontainers takes the image for
+// one that has it.
 Result<std::optional<std::string>> MeetOtherBrokers(const from_kafka::Seeker& seeker);
 
 // Forks a child that keeps this broker's notice for as long as the broker lives, so that a late one sees it.

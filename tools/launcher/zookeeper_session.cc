@@ -52,10 +52,6 @@ ZooKeeperSession::ZooKeeperSession(const config::HostPort& server) {
                 std::string(kPasswordBytes, '\0'), /*read only*/ int8_t{0}));
 }
 
-bool ZooKeeperSession::is_host_unknown() const {
-  return stream_.error().category() == boost::asio::error::get_netdb_category();
-}
-
 void ZooKeeperSession::Post(const std::string& parent, const std::string& child) {
   Create(parent, false);
   Create(parent + '/' + child, true);

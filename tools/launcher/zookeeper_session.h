@@ -16,7 +16,6 @@ class ZooKeeperSession {
   explicit ZooKeeperSession(const config::HostPort& server);
 
   bool ok() const { return stream_.good(); }
-  bool is_host_unknown() const;
 
   // Creates `parent` and the ephemeral `child`, unless they exist. The child lasts until 6 s after the last request.
   void Post(const std::string& parent, const std::string& child);
