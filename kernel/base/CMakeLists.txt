@@ -5,7 +5,7 @@ chronik_library(chronik_base
   SOURCES block_pool.cc bytes.cc crc32c.cc file_bytes.cc ids.cc invariant.cc log.cc logger_levels.cc
           printable.cc record_wire.cc regular_expression.cc result.cc wire.cc
   PUBLIC chronik_interfaces
-  PRIVATE isal PkgConfig::RE2)
+  PRIVATE isal PkgConfig::RE2 unistring)
 chronik_test(base_test SOURCES async_test.cc base_test.cc block_pool_test.cc logger_levels_test.cc printable_test.cc scan_test.cc
   shell_word_test.cc LIBS chronik_base)
 

@@ -6,7 +6,7 @@ function(_chronik_link_kafka_client name)
   find_package(CURL REQUIRED)
   find_package(jsoncpp REQUIRED)
   find_package(OpenSSL 3 REQUIRED)
-  target_link_libraries(${name} PUBLIC chronik::sdk CURL::libcurl PRIVATE OpenSSL::SSL jsoncpp_lib)
+  target_link_libraries(${name} PUBLIC chronik::sdk CURL::libcurl PRIVATE OpenSSL::SSL jsoncpp_lib unistring)
 endfunction()
 
 function(chronik_add_kafka_client name)

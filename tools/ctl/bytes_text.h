@@ -13,6 +13,4 @@ namespace chronik::ctl {
 // out[name]: null, or the text; out[name_base64] if the bytes are no valid UTF-8.
 void PutBytes(Json::Value* out, const std::string& name, std::optional<std::string_view> bytes);
 
-bool IsUtf8(std::string_view bytes);
-
 }  // namespace chronik::ctl

@@ -2,6 +2,7 @@
 // Goal: what is printed as text is text, and the rest is Base64 (RFC 4648). Method: bytes on the edges of the rules.
 #include <gtest/gtest.h>
 
+#include "kernel/base/utf8.h"
 #include "kernel/security/crypto.h"
 #include "tools/ctl/bytes_text.h"
 

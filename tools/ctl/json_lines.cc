@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "tools/ctl/bytes_text.h"
+#include "kernel/base/utf8.h"
 
 namespace chronik::ctl {
 
