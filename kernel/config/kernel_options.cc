@@ -221,7 +221,7 @@ Specs UpkeepOptions() {
       {.section = "broker", .key = "shutdown_timeout", .type = kDuration, .default_text = "30s", .range = "1s..1h",
        .doc = "How long a stop waits for requests that are being served. The archive's last uploads get half as long.",
        .fills = {&BrokerSettings::shutdown_timeout}},
-      {.section = "broker", .key = "migrate", .type = kBool, .default_text = "false",
+      {.section = "broker", .key = "migrate", .type = kBool, .default_text = "false", .range = "",
        .doc = "Lets the node start on data of cluster versions 1 to 4, and raise them to 5. Stop all nodes first; none "
               "can go back to a release before 0.5.0.",
        .fills = {&BrokerSettings::migrate}},

@@ -13,7 +13,7 @@ namespace chronik::model {
 
 enum class StoreState : uint8_t {
   kStarting,
-  kUnused,  // the cluster version is too low
+  kUnused,  // the node does not serve yet
   kOnline,
   kFull,  // this state and the next end by themselves
   kHung,

@@ -14,8 +14,8 @@
 
 namespace chronik_log_wal {
 
-inline constexpr uint32_t kFormatVersion =
-    5;  // of the journal files that this build writes, and the newest that it reads
+// Of the journal files that this build writes, and the newest that it reads.
+inline constexpr uint32_t kFormatVersion = 5;
 // The format of release 0.1.0. Checkpoints and the mark always have it.
 inline constexpr uint32_t kBaseFormatVersion = 2;
 inline constexpr uint32_t kReferenceFormatVersion = 3;  // adds RecordType::kReference

@@ -14,7 +14,7 @@ namespace chronik::controller {
 
 class PulseExchange {
  public:
-  PulseExchange(Context& context);
+  explicit PulseExchange(Context& context);
 
   // The node has begun to serve.
   void Start();

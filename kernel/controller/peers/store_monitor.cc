@@ -72,8 +72,7 @@ std::vector<model::Finding> StoreMonitor::findings() const {
     const bool removed = member.state == kMissing && context_.stores.catalog().at(member.name).logs.empty();
     if (member.state == kOnline || starts || removed || !context_.serving()) continue;
     const std::string text = "store '" + member.name + "' is " + NameOf(member.state) + ": " + member.detail;
-    all.push_back(member.state == kUnused ? health::Found("store_placement", text)
-                                          : health::Found("store_offline", text));
+    all.push_back(health::Found("store_offline", text));
   }
   return all;
 }

@@ -16,7 +16,7 @@ namespace chronik::controller {
 
 class UsageExchange {
  public:
-  UsageExchange(Context& context);
+  explicit UsageExchange(Context& context);
 
   // The node has begun to serve. `upkeep` outlives this.
   void Start(const ReplicaUpkeep& upkeep);
