@@ -48,9 +48,13 @@ Result<OwnerCommands> ParseOwnerChanges(const std::string& body) {
 void SetOwners(broker::BrokerNode* node, const Request& request, Responder reply) {
   Result<OwnerCommands> parsed = ParseOwnerChanges(request.body);
   if (!parsed.ok()) return reply(Failed(parsed.error()));
-  Json::Value out;
-  out["changed"] = true;
-  node->controller().clients().Change(*std::move(parsed), reply.Rendering([out] { return Text(out); }));
+  node->admin().ReadMetadata(
+      [node, commands = *std::move(parsed), reply = std::move(reply)](const Result<metadata::ImagePtr>& image) mutable {
+        if (!image.ok()) return reply(Failed(image.error()));
+        Json::Value out;
+        out["changed"] = true;
+        node->controller().clients().Change(std::move(commands), reply.Rendering([out] { return Text(out); }));
+      });
 }
 
 }  // namespace
