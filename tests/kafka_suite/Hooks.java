@@ -144,6 +144,7 @@ public final class Hooks {
     settings.putAll(config.perServerOverrideProperties().getOrDefault(id, Map.of()));
     settings.put("group.consumer.assignment.interval.ms", "0");
     settings.put("group.share.assignment.interval.ms", "0");
+    if (config.features().getOrDefault(Feature.SHARE_VERSION, (short) 1) == 0) throw Cluster.unsupported("share.version=0");
     if (config.features().getOrDefault(Feature.STREAMS_VERSION, (short) 1) == 0)
       settings.put("group.coordinator.rebalance.protocols", "classic,consumer");
     if (config.features().getOrDefault(Feature.GROUP_VERSION, (short) 1) == 0)

@@ -80,7 +80,7 @@ std::optional<bool> StoredPasswords::Matches(const std::string& name, const std:
     hashes[mechanism] = security::CredentialOfPassword(mechanism, password, stored.salt, stored.iterations);
   const AdminAnswer answer = AskAdmin(
       globals_, "GET", "/v1/users/compare?name=" + Escape(name) + "&digest=" + security::DigestOfHashes(hashes));
-  if (!answer.body.isMember("same")) return std::nullopt;  // a bootstrap address may lead to an older broker each time
+  if (!answer.body.isMember("same")) return std::nullopt;  // a bootstrap address may lead to a broker of 0.5.0
   return answer.body["same"].asBool();
 }
 

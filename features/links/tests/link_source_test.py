@@ -105,11 +105,6 @@ class Source(unittest.TestCase):
         self.assertLess(after["max_bytes"], before["max_bytes"])
         self.assertEqual(self.relay.seen("Metadata"), [])
 
-    def test_an_older_host_sees_no_throttle(self):
-        probe = self.with_session(host="1.2")
-        self.relay.edits["Fetch"] = lambda request, response: request["session_epoch"] == 1 and withhold(request, response)
-        self.assert_all(probe.fetch("t", AT_START), WITH_BATCH)
-
     def test_a_lost_connection_is_an_error_even_if_another_address_responds(self):
         for topic in ("t", "u"):  # for another topic, the request that fails is Metadata
             probe = self.with_session(also=self.node.address)

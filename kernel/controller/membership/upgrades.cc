@@ -22,7 +22,6 @@ void Upgrades::Finalize(int64_t version, bool validate_only, Duration timeout, C
     if (!caught_up.ok()) return done(caught_up);
     const metadata::MetadataImage& image = *metadata_.image();
     const auto command = planner::PlanUpgrade(image, version, VersionsOfLiveBrokers());
-    // Release 0.1.0 cannot read the command even if it changes nothing.
     if (!command.ok() || validate_only || version == image.cluster_version()) return done(StatusOf(command));
     metadata_.Propose(*command, timeout, [done = std::move(done)](const Result<metadata::Effect>& effect) mutable {
       done(StatusOf(effect));

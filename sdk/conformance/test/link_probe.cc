@@ -81,11 +81,10 @@ int RunProbe(int argc, char** argv) {
   ParseKitOptions(argc, argv,
                   {{"--source", "HOST:PORT", into(source)},
                    {"--credentials", "FILE", into(file)},
-                   {"--host", "local|remote|1.2", into(host)}});
+                   {"--host", "local|remote", into(host)}});
   const SinklessInstance instance(CHR_LINK_SOURCE_1);
   chr_link_settings settings{sizeof settings,  0,  sdk::ToStr(source),
                              sdk::ToStr(file), {}, host == "remote" ? CHR_LINK_UNTRUSTED_ADDRESS : 0};
-  if (host == "1.2") settings.struct_size = offsetof(chr_link_settings, flags);
   Probe probe;
   chr_error error{sizeof error, 0, 0, 0, {}};
   if (probe.table.open(instance.self(), &settings, &probe.session, &error) != CHR_OK) return 1;
