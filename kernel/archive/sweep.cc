@@ -64,7 +64,7 @@ void PartitionSweep::Add(const Object& object) {
     has_base_ = true;
   } else if (object.key == manifest_key_ || (is_own_tail && has_base_)) {
     sweep_.unpublished = false;
-  } else if (unreached && !IsRecoveryBetween(key->term, leader_.term) && !CHRONIK_MUTANT(copy_sweeps_the_archive)) {
+  } else if (unreached && !IsRecoveryBetween(key->term, leader_.term)) {
     sweep_.foreign_manifest = object.key;
   } else if (is_chunk && !IsOfThisBranch(*key) && !CHRONIK_MUTANT(abandoned_chunks_are_garbage)) {
     if (sweep_.set_aside.size() < kChunksMax) sweep_.set_aside.push_back(object);

@@ -175,7 +175,10 @@ void CreateTopics(World& world) {
   };
   create(kPlainTopic, 1, world.Has(Feature::kRules) ? Configs{{"validator", "steady"}} : Configs());
   create("second", 1, world.Has(Feature::kRetention) ? Expiring(world.random()) : Configs());
-  if (world.Has(Feature::kCompaction)) create("compacted", 1, Compacted());
+  Configs compacted = Compacted();
+  // Retention then meets gaps that no segment covers up.
+  if (world.Has(Feature::kRetention)) compacted.emplace("retention.exact", "true");
+  if (world.Has(Feature::kCompaction)) create("compacted", 1, compacted);
   if (world.Has(Feature::kMinInsync)) create(kStrictTopic, 1, {{"min.insync.replicas", world.datacenters ? "2" : "3"}});
   if (!world.Has(Feature::kTiering)) return;
   create(kTieredTopic, 2, {});

@@ -257,8 +257,8 @@ void TightStores(World& world, Traffic& /*traffic*/) {
   SimDisk& disk = world.cluster.disk(slot);
   for (auto& [directory, volume] : disk.volumes()) {
     // Other files take a part, so that the margin above each limit holds the journals: a start makes two
-    // files of 256 KiB for each lane, and catch-ups may take half of the margin.
-    disk.inner().Put(directory + "/other", std::string(18 << 20, 'o'));
+    // files of 256 KiB for each lane. A node that returns may spend half of that margin on catching up.
+    disk.inner().Put(directory + "/other", std::string((cause == Cause::kDowntime ? 18 : 10) << 20, 'o'));
     const uint64_t wanted = disk.BytesInVolume(directory) + world.random().Between(1, 12) * kBallastBatchBytes;
     volume.bytes = wanted * 100 / (cause == Cause::kClassChange ? 80 : 90);
   }
