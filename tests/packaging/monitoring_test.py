@@ -61,7 +61,7 @@ class Prometheus(Server):
 class Rules(unittest.TestCase):
     def test_each_alert_fires_and_has_a_section_in_the_manual(self):
         cases = SOURCE / "tests/packaging/alerts_test.yml"
-        subprocess.run([program("promtool"), "check", "rules", *RULES], check=True)
+        subprocess.run([program("promtool"), "check", "rules", "--lint-fatal", *RULES], check=True)
         subprocess.run([program("promtool"), "test", "rules", cases], check=True)
         alerts = re.findall(r"alert: (\w+)", RULES[0].read_text())
         self.assertEqual(re.findall(r"- alertname: (\w+)", cases.read_text()), alerts)

@@ -13,14 +13,21 @@ groups:
       - record: chronik_raft_commit_latency_ms
         expr: histogram_quantile(0.99, rate(chronik_raft_commit_latency_ms_bucket[5m]))
         labels: {quantile: "0.99"}
+      # A partition has too few elections for a histogram, so its quantiles are those of the last one's duration over an hour.
       - record: chronik_raft_election_latency_ms
-        expr: histogram_quantile(0.5, rate(chronik_raft_election_latency_ms_bucket[5m]))
+        expr: >-
+          histogram_quantile(0.5, rate(chronik_raft_election_latency_ms_bucket[5m]))
+          or quantile_over_time(0.5, chronik_raft_last_election_latency_ms[1h])
         labels: {quantile: "0.5"}
       - record: chronik_raft_election_latency_ms
-        expr: histogram_quantile(0.95, rate(chronik_raft_election_latency_ms_bucket[5m]))
+        expr: >-
+          histogram_quantile(0.95, rate(chronik_raft_election_latency_ms_bucket[5m]))
+          or quantile_over_time(0.95, chronik_raft_last_election_latency_ms[1h])
         labels: {quantile: "0.95"}
       - record: chronik_raft_election_latency_ms
-        expr: histogram_quantile(0.99, rate(chronik_raft_election_latency_ms_bucket[5m]))
+        expr: >-
+          histogram_quantile(0.99, rate(chronik_raft_election_latency_ms_bucket[5m]))
+          or quantile_over_time(0.99, chronik_raft_last_election_latency_ms[1h])
         labels: {quantile: "0.99"}
       - record: chronik_raft_snapshot_apply_latency_ms
         expr: histogram_quantile(0.5, rate(chronik_raft_snapshot_apply_latency_ms_bucket[5m]))
@@ -42,16 +49,6 @@ groups:
         labels: {quantile: "0.99"}
       - record: chronik_raft_election_latency_ms
         expr: chronik_raft_last_election_latency_ms
-      # A partition has too few elections for a histogram, so these are quantiles of the last one's duration over an hour.
-      - record: chronik_raft_election_latency_ms
-        expr: quantile_over_time(0.5, chronik_raft_last_election_latency_ms[1h])
-        labels: {quantile: "0.5"}
-      - record: chronik_raft_election_latency_ms
-        expr: quantile_over_time(0.95, chronik_raft_last_election_latency_ms[1h])
-        labels: {quantile: "0.95"}
-      - record: chronik_raft_election_latency_ms
-        expr: quantile_over_time(0.99, chronik_raft_last_election_latency_ms[1h])
-        labels: {quantile: "0.99"}
       - record: chronik_raft_snapshot_size_bytes
         expr: chronik_raft_last_snapshot_size_bytes
       - record: chronik_raft_snapshot_apply_latency_ms
