@@ -12,7 +12,7 @@
 namespace chronik::from_kafka {
 namespace {
 
-using std::chrono_literals::operator""s;
+using namespace std::chrono_literals;
 using testing::HasSubstr;
 
 Inputs BrokerAt(const std::string& host, const std::string& more = "") {
