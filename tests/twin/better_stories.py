@@ -56,15 +56,18 @@ def upgrade_in_a_rebalance(s):
                     generation_id=joined["generation_id"], assignments=[assignment])
     response = {"member_epoch": 0}
 
+    def taken():
+        return sum(len(each["partitions"]) for each in (response["assignment"] or {}).get("topic_partitions", []))
+
     def is_assigned():
         response.update(ask_coordinator(s, name, 0, "ConsumerGroupHeartbeat", 1, group_id=name, member_id="new",
                                         member_epoch=response["member_epoch"], rebalance_timeout_ms=FULL_WAIT_MS,
                                         subscribed_topic_names=[topic], topic_partitions=[]))
         assert response["error_code"] == 0, response
-        return response["member_epoch"] > joined["generation_id"]
+        # Kafka may raise the epoch before its assignor has run.
+        return response["member_epoch"] > joined["generation_id"] and (s.of_kafka or taken() > 0)
     until(is_assigned, "the new member's first assignment")
-    taken = sum(len(each["partitions"]) for each in response["assignment"]["topic_partitions"])
-    s.differs("partitions with two owners", taken, kafka=3, chronik=0)
+    s.differs("partitions with two owners", taken(), kafka=3, chronik=0)
 
 
 @story()
