@@ -14,7 +14,7 @@
 
 namespace chronik_log_wal {
 
-// Of the journal files that this build writes, and the newest that it reads.
+// The format of the journal files that this build writes, and the newest that it reads.
 inline constexpr uint32_t kFormatVersion = 5;
 // The format of release 0.1.0. Checkpoints and the mark always have it.
 inline constexpr uint32_t kBaseFormatVersion = 2;
