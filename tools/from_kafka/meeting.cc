@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "kernel/config/text.h"
 #include "kernel/metadata/config_value.h"
 #include "tools/from_kafka/draft.h"
 
@@ -48,8 +47,7 @@ std::optional<Seeker> SeekerOf(const Inputs& inputs) {
   constexpr int64_t kKafkasTimeoutMs = 18'000;
   Draft draft(inputs);
   const Setting* const connect = draft.settings.Find("zookeeper.connect");
-  const Setting* const tls = draft.settings.Find("zookeeper.ssl.client.enable");
-  if (connect == nullptr || (tls != nullptr && config::ToLower(tls->value) == "true")) return std::nullopt;
+  if (connect == nullptr) return std::nullopt;
   TranslateDirectories(draft);
   TranslateImageVariables(draft);
   TranslateListeners(draft);

@@ -31,7 +31,7 @@ struct Seeker {
   size_t fewest_brokers = 1;
 };
 
-// Empty unless the settings name a ZooKeeper without TLS, and no voters.
+// Empty unless the settings name a ZooKeeper, and no voters.
 std::optional<Seeker> SeekerOf(const Inputs& inputs);
 
 // `voters` is empty while the broker waits.

@@ -28,6 +28,7 @@ TEST(Meeting, TakesServersChrootAndAFreePortFromTheSettings) {
   EXPECT_THAT(seeker.servers, testing::ElementsAre(config::HostPort{"z", 1}, config::HostPort{"y", 2181}));
   EXPECT_EQ(seeker.znode, "/chronik-a-b");
   EXPECT_EQ(NoticeOf(seeker), "new@k:19093");
+  EXPECT_TRUE(SeekerOf(BrokerAt("k", "zookeeper.ssl.client.enable=true"))) << "it must not run alone unasked";
   EXPECT_FALSE(SeekerOf(BrokerAt("k", "controller.quorum.voters=1@k:1")));
 }
 
