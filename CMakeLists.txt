@@ -1,7 +1,8 @@
 # chronik: options, warnings, and the folders in layer order; nothing else. Helpers are in cmake/Chronik.cmake.
-cmake_minimum_required(VERSION 3.25...4.4)
+cmake_minimum_required(VERSION 4.4)
 include(cmake/Compiler.cmake)
 project(chronik VERSION 0.6.0 LANGUAGES C CXX)
+chronik_require_libstdcxx(16)
 
 option(CHRONIK_TESTS "Build the tests" ON)
 option(CHRONIK_EXTRAS "Build the tools, the examples and the plugins that are not a default" ON)

@@ -63,8 +63,7 @@ add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor> $<$<COMPILE_LA
                     # In a unit of several sources, g++ takes each of them for a header.
                     $<$<AND:$<COMPILE_LANGUAGE:CXX>,$<CXX_COMPILER_ID:GNU>>:-Wno-subobject-linkage>)
 if(CHRONIK_CLANG)
-  # std::stable_sort of gcc 12's library calls what the library deprecates.
-  add_compile_options(-Wno-unknown-warning-option -Wno-ignored-optimization-argument -Wno-deprecated-declarations)
+  add_compile_options(-Wno-unknown-warning-option -Wno-ignored-optimization-argument)
 endif()
 # Without it the fuzzers see which branches their own source takes, and none of the code under test.
 if(CHRONIK_FUZZ)
@@ -83,13 +82,10 @@ elseif(CHRONIK_SANITIZE STREQUAL "thread")
 elseif(CHRONIK_SANITIZE)
   message(FATAL_ERROR "CHRONIK_SANITIZE is address, thread or empty, not '${CHRONIK_SANITIZE}'")
 endif()
-# Unlike g++, clang 19 defines no macro for its sanitizers.
 if(CHRONIK_CLANG AND CHRONIK_SANITIZE STREQUAL "address")
-  add_compile_options(-D__SANITIZE_ADDRESS__)
   # The ABI's callbacks are noexcept in C++ only, so the check of function types would reject calls between C and C++.
   add_compile_options($<$<COMPILE_LANGUAGE:C>:-fno-sanitize=function>)
 elseif(CHRONIK_CLANG AND CHRONIK_SANITIZE STREQUAL "thread")
-  add_compile_options(-D__SANITIZE_THREAD__)
   # The C++ driver always links ThreadSanitizer's operator new, which collides with those of tests.
   add_link_options(--driver-mode=gcc -lstdc++ -lm)
 endif()
@@ -99,8 +95,10 @@ if(CHRONIK_SANITIZE)
   set(CHRONIK_SLOWDOWN 5)
 endif()
 
-# The distribution's own Python comes first: its Kafka clients are installed for it, and PATH may lead to any other.
-find_program(CHRONIK_PYTHON python3 HINTS /usr/bin NO_CMAKE_PATH NO_CMAKE_ENVIRONMENT_PATH REQUIRED)
+# The virtual environment of tools/dev comes first, because it has the clients of the tests.
+file(STRINGS ${PROJECT_SOURCE_DIR}/.python-version python_version)
+find_program(CHRONIK_PYTHON python${python_version} HINTS ${PROJECT_SOURCE_DIR}/build/python/bin
+             NO_CMAKE_PATH NO_CMAKE_ENVIRONMENT_PATH REQUIRED)
 
 # The package file of Debian 12's jsoncpp asks for the policies of CMake 3.0, which CMake 4 lacks.
 set(CMAKE_POLICY_VERSION_MINIMUM 3.10)

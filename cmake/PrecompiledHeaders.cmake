@@ -1,10 +1,10 @@
 # Precompiled headers that the C++ targets share. Parsing headers and instantiating their templates is most of the time that a
 # small source takes. `.ci/run headers` and clang-tidy compile without them, and so find a missing include.
-set(_chronik_product_headers
+set(_chronik_product_headers [["cmake/precompiled_format.h"]]
   <algorithm> <array> <atomic> <charconv> <chrono> <cmath> <condition_variable> <deque> <filesystem> <fstream> <functional> <future>
-  <map> <memory> <mutex> <optional> <random> <ranges> <set> <span> <sstream> <string> <string_view> <thread> <unordered_map>
+  <map> <memory> <mutex> <optional> <print> <random> <ranges> <set> <span> <sstream> <string> <string_view> <thread> <unordered_map>
   <unordered_set> <utility> <variant> <vector>)
-set(_chronik_test_headers <gtest/gtest.h> <gmock/gmock.h> ${_chronik_product_headers})
+set(_chronik_test_headers ${_chronik_product_headers} <gtest/gtest.h> <gmock/gmock.h>)
 
 # With clang, two layers of the kernel also precompile the headers that many of their units include.
 set(_chronik_lower_folders kernel/metadata kernel/security kernel/archive kernel/health kernel/planner kernel/membership
@@ -28,6 +28,9 @@ set(CMAKE_PCH_PROLOGUE "")
 if(CHRONIK_CLANG)
   set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
 endif()
+
+add_library(chronik_format STATIC ${PROJECT_SOURCE_DIR}/cmake/precompiled_format.cc)
+target_compile_options(chronik_format PRIVATE "SHELL:-iquote \"${PROJECT_SOURCE_DIR}\"")
 
 # A precompiled header fits only sources that are compiled with the same code generation flags. CMake would compile
 # programs with -fPIE and libraries with -fPIC, and some packages add -pthread.
@@ -80,5 +83,6 @@ function(chronik_precompile target kind)
   _chronik_precompile_flags(${target} ${kind})
   if(NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)  # CMake 4 would warn once for each target
     target_precompile_headers(${target} REUSE_FROM ${owner})
+    target_link_libraries(${target} PRIVATE chronik_format)
   endif()
 endfunction()

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Removes from a build folder what a system upgrade, or a move of the clone, has outdated.
+"""Removes from a build folder what a system upgrade, another toolchain or a move of the clone has outdated.
 
 A package's files keep the modification time of the package's own build, so Ninja does not notice that they were replaced. Their
 status change time shows it.
@@ -9,6 +9,7 @@ usage: refresh_build.py BUILD
 """
 
 import functools
+import hashlib
 import math
 import pathlib
 import re
@@ -35,6 +36,10 @@ def configuration_faults(build: pathlib.Path) -> Iterator[str]:
     for path in re.findall(r"(?m)^[^/#].*?:FILEPATH=(/.*)", cache):
         if installed_at(path) == math.inf:
             yield f"{path} is gone"
+    for home in re.findall(r"(?m)^CMAKE_HOME_DIRECTORY:INTERNAL=(.*)", cache):
+        choice = pathlib.Path(home, "cmake/Compiler.cmake")
+        if choice.exists() and hashlib.sha256(choice.read_bytes()).hexdigest() not in cache:
+            yield "the project's toolchain has changed"
     for detected in build.glob("CMakeFiles/*/CMake*Compiler.cmake"):
         for compiler in re.findall(r'(?m)^set\(CMAKE_C(?:XX)?_COMPILER "(.*)"', detected.read_text()):
             if installed_at(compiler) > detected.stat().st_mtime:

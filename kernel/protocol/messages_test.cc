@@ -130,7 +130,7 @@ TEST(Messages, DamageAnywhereTakesNoMoreThanTheMemoryBudget) {
     // strings of 16 bytes and more are allocated with one byte for their end; an error's text is small
     const size_t allowed = DecodeMemoryBudget(whole.size()) * 17 / 16 + 4096;
     for (size_t place = 0; place < whole.size(); ++place) {
-      for (const uint8_t(&damage)[5] : kDamage) {
+      for (const uint8_t (&damage)[5] : kDamage) {
         Bytes damaged = Bytes::Copy(whole);
         std::memcpy(damaged.unsafe_mutable_data() + place, damage, std::min<size_t>(5, whole.size() - place));
         Message decoded;

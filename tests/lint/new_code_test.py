@@ -52,7 +52,7 @@ class NewCode(unittest.TestCase):
     def lint(self, files, unlinted=(), env=(), program=("new_code.py",), later=None):
         """Returns the exit code and the output for a new tree of these files. `later`: the changes after their release."""
         root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="chronik-lint-")))
-        commands = [{"directory": str(root), "file": name, "command": f"clang++-19 -std=c++20 -iquote {root} -o a.o -c {name}"}
+        commands = [{"directory": str(root), "file": name, "command": f"clang++-22 -std=c++20 -iquote {root} -o a.o -c {name}"}
                     for name in [name for name in files | (later or {}) if name.endswith(".cc")] or ["kernel/a.cc"]]
         files = files | {"tools/lint/unlinted.txt": "\n".join(unlinted), "build/compile_commands.json": json.dumps(commands)}
         for name, text in files.items():

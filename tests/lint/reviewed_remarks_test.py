@@ -12,7 +12,7 @@ import reviewed_remarks  # noqa: E402
 
 def report(file, check, count=1, status=1):
     remarks = "".join(f"{file}:{line}:2: error: x [{check},-warnings-as-errors]\n" for line in range(count))
-    return remarks + f"clang-tidy-19 ended with {status}\n"
+    return remarks + f"clang-tidy-22 ended with {status}\n"
 
 
 def problems(reports):

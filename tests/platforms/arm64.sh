@@ -22,6 +22,6 @@ cmake --preset run -B build/arm64 -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCE
   -DCMAKE_{C,CXX}_COMPILER_TARGET=aarch64-linux-gnu -DCMAKE_FIND_ROOT_PATH_MODE_{LIBRARY,INCLUDE,PACKAGE}=ONLY \
   -DCMAKE_BUILD_TYPE=Debug -DCMAKE_CXX_FLAGS_DEBUG=-O0 -DCHRONIK_WERROR=ON
 cmake --build build/arm64 -j "$(nproc)" --target chronikd log_wal metrics_prometheus transport_tcp discovery_static
-clang++-19 --target=aarch64-linux-gnu --sysroot="$root" -std=c++20 -O2 -Isdk/include -Iinterfaces \
+clang++-22 --target=aarch64-linux-gnu --sysroot="$root" -std=c++20 -O2 -Isdk/include -Iinterfaces \
   sdk/test/snapshot_sink_test.cc -lgtest_main -lgtest -o build/arm64/sdk_test
 PYTHONPATH=tests /usr/bin/python3 -B tests/platforms/under_qemu.py

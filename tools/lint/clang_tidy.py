@@ -27,8 +27,8 @@ from collections.abc import Iterable, Iterator
 import tree
 import unlinted
 
-PROGRAM = "clang-tidy-19"
-COMPILER = "clang++-19"
+PROGRAM = "clang-tidy-22"
+COMPILER = "clang++-22"
 BATCH_SIZE = 40
 HUGE_PAGES = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1"}  # for speed, as in cmake/Chronik.cmake
 INCLUDE = re.compile(r'^#\s*include\s*["<]([^">.][^">]*)[">]', re.MULTILINE)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Names the C++ files that clang-format-19 would write differently; --fix rewrites them. Says so and ends well where
-clang-format-19 is not installed. interfaces/ and other C, laid out by hand, are left out. Files that have passed are
+"""Names the C++ files that clang-format-22 would write differently; --fix rewrites them. Says so and ends well where
+clang-format-22 is not installed. interfaces/ and other C, laid out by hand, are left out. Files that have passed are
 remembered in ~/.cache/chronik-format, for every clone.
 
 usage: format.py [--fix] [FILE...]
@@ -18,7 +18,7 @@ import sys
 
 import tree
 
-FORMATTER = "clang-format-19"
+FORMATTER = "clang-format-22"
 BATCH = 20
 SHOWN_MAX = 10
 PASSED = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "chronik-format"
@@ -43,7 +43,7 @@ def unformatted(paths, stamps):
     marked = [line for line in run.stderr.splitlines() if "-Wclang-format-violations" in line]
     first = {}
     for line in marked:
-        first.setdefault(line.split(":", 1)[0], line.split(": ", 1)[0] + ": not as clang-format-19 writes it")
+        first.setdefault(line.split(":", 1)[0], line.split(": ", 1)[0] + ": not as clang-format-22 writes it")
     return list(first.values())
 
 
