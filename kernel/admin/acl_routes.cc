@@ -2,6 +2,7 @@
 #include "kernel/admin/acl_routes.h"
 
 #include <algorithm>
+#include <format>
 #include <functional>
 #include <set>
 #include <utility>
@@ -75,8 +76,7 @@ Result<std::vector<AclFilter>> ParseDeletion(const std::string& body) {
   if (root.size() != (root["all"].isBool() ? 2U : 1U) || !list.isArray() || list.empty())
     return InvalidAclRequest(R"(the body must be {"filters": [...]} with at least one filter)");
   if (list.size() > kMaxAclFilters) {
-    return InvalidAclRequest("a request can have at most " + std::to_string(kMaxAclFilters) + " filters, not " +
-                             std::to_string(list.size()));
+    return InvalidAclRequest(std::format("a request can have at most {} filters, not {}", kMaxAclFilters, list.size()));
   }
   std::vector<AclFilter> filters;
   for (const Json::Value& object : list) {
@@ -163,9 +163,9 @@ void DeleteAcls(const AccessParts& parts, const Request& request, Responder repl
     for (const AclFilter& filter : filters) {
       for (Acl& acl : security::FindAcls((*image)->clients().acls, filter)) acls.insert(std::move(acl));
       if (acls.size() <= kMaxAclsPerDeletion) continue;
-      return reply(
-          Failed({ErrorCode::kPolicyViolation, "the filters match more than " + std::to_string(kMaxAclsPerDeletion) +
-                                                   " ACLs; delete them in several requests"}));
+      return reply(Failed(
+          {ErrorCode::kPolicyViolation,
+           std::format("the filters match more than {} ACLs; delete them in several requests", kMaxAclsPerDeletion)}));
     }
     CommitAcls(parts, {.add = {}, .remove = {acls.begin(), acls.end()}}, std::move(reply));
   });

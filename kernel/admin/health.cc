@@ -2,6 +2,7 @@
 #include "kernel/admin/health.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <optional>
 #include <set>
@@ -68,8 +69,8 @@ std::optional<std::vector<NodeId>> WithoutMajority(const PartitionReport& p, con
   return std::nullopt;
 }
 
-std::string OutOf(size_t part, size_t all) { return std::to_string(part) + " of " + std::to_string(all); }
-std::string Name(NodeId node) { return "node " + std::to_string(node.value); }
+std::string OutOf(size_t part, size_t all) { return std::format("{} of {}", part, all); }
+std::string Name(NodeId node) { return std::format("node {}", node.value); }
 
 Reason Of(const PartitionReport& partition, health::Kind kind, std::string message, NodeId node = {}) {
   return {kind.name, std::move(message), partition.topic, partition.partition.value, node};
@@ -99,7 +100,8 @@ void AddSettingWarnings(const ClusterReport& cluster, std::vector<Reason>* out) 
     for (const std::string& key : member.other_settings) nodes_by_key[key] += ", " + Name(member.id);
   }
   for (const auto& [key, nodes] : nodes_by_key)
-    out->push_back(Of("settings_differ", key + ": " + Name(cluster.self) + " differs from " + nodes.substr(2)));
+    out->push_back(
+        Of("settings_differ", std::format("{}: {} differs from {}", key, Name(cluster.self), nodes.substr(2))));
 }
 
 // One warning for all topics, because a home of one node affects each of them.
@@ -109,11 +111,10 @@ void AddMinInSyncWarning(const std::vector<PartitionReport>& partitions, std::ve
   };
   const auto first = std::ranges::find_if(partitions, is_lowered);
   if (first == partitions.end()) return;
-  out->push_back(Of("min_isr_lowered",
-                    "acks=all waits for fewer replicas than min.insync.replicas in " +
-                        std::to_string(std::ranges::count_if(partitions, is_lowered)) + " partitions, such as " +
-                        first->topic + "-" + std::to_string(first->partition.value) + ": for " +
-                        std::to_string(first->min_in_sync) + " instead of " + std::to_string(first->wanted_in_sync)));
+  out->push_back(Of("min_isr_lowered", std::format("acks=all waits for fewer replicas than min.insync.replicas in {} "
+                                                   "partitions, such as {}-{}: for {} instead of {}",
+                                                   std::ranges::count_if(partitions, is_lowered), first->topic,
+                                                   first->partition.value, first->min_in_sync, first->wanted_in_sync)));
 }
 
 // A rack belongs to its datacenter, because datacenters may name their racks alike.
@@ -136,9 +137,8 @@ void AddRackWarnings(const ClusterReport& cluster, const std::vector<PartitionRe
     });
     const bool metadata = CountIn(cluster.metadata_voters, left) < Majority(cluster.metadata_voters.size());
     if (stopped == 0 && !metadata) continue;
-    out->push_back(Of("rack_risk", "the loss of rack " + Printable(rack) + " would stop " +
-                                       (metadata ? "the metadata and " : "") + std::to_string(stopped) +
-                                       " partitions"));
+    out->push_back(Of("rack_risk", std::format("the loss of rack {} would stop {}{} partitions", Printable(rack),
+                                               metadata ? "the metadata and " : "", stopped)));
   }
 }
 
@@ -236,7 +236,7 @@ void AddPartitionReasons(const PartitionReport& p, const std::set<NodeId>& prese
   const size_t in_sync = CountIn(p.in_sync, present);
   const std::string copies = OutOf(in_sync, p.replicas.size()) + " replicas are alive and in sync";
   if (std::cmp_less(CountForMinInSync(p, p.in_sync, present), p.min_in_sync)) {
-    out->push_back(Of(p, "under_min_isr", copies + ", min.insync.replicas is " + std::to_string(p.min_in_sync)));
+    out->push_back(Of(p, "under_min_isr", std::format("{}, min.insync.replicas is {}", copies, p.min_in_sync)));
   } else if (in_sync < p.replicas.size()) {
     out->push_back(Of(p, "under_replicated", copies));
   } else if (p.reconfiguring) {
@@ -262,7 +262,7 @@ void AddStopReasons(const ClusterReport& cluster, const PartitionReport& p, cons
   if (voters) {
     out->push_back(Of(p, "loses_majority", copies + ", no majority"));
   } else if (std::cmp_less(left.size() + CountForMinInSync(p, p.in_sync, learners_left), p.min_in_sync)) {
-    out->push_back(Of(p, "below_min_isr", copies + ", min.insync.replicas is " + std::to_string(p.min_in_sync)));
+    out->push_back(Of(p, "below_min_isr", std::format("{}, min.insync.replicas is {}", copies, p.min_in_sync)));
   } else if (p.local && !p.local->tier_unreadable &&
              std::ranges::all_of(left, [&p](NodeId node) { return p.remote_faults.contains(node); })) {
     out->push_back(Of(p, "loses_tier", "no other replica can read its tiered records"));
@@ -294,9 +294,10 @@ std::vector<Reason> WhatIsWrong(const ClusterReport& cluster, const std::vector<
   if (cluster.serving && (cluster.metadata_reconfiguring || !cluster.metadata_voters_as_planned))
     out.push_back(Of("reconfiguring", "the voters of the metadata group are being replaced"));
   if (cluster.drain_blocked > 0) {
-    out.push_back(Of("decommission_blocked",
-                     std::to_string(cluster.drain_blocked) +
-                         " partitions of leaving brokers wait for a leader, or for a broker that can take them"));
+    out.push_back(
+        Of("decommission_blocked",
+           std::format("{} partitions of leaving brokers wait for a leader, or for a broker that can take them",
+                       cluster.drain_blocked)));
   }
   for (const MemberReport& member : cluster.members) {
     if (member.archive && !member.archive->error.empty())
@@ -327,18 +328,19 @@ std::vector<Reason> Warnings(const ClusterReport& cluster, const std::vector<Par
   for (const model::Obstacle& obstacle : cluster.datacenters.obstacles)
     out.push_back(Of("datacenters", obstacle.message));
   if (const size_t misplaced = cluster.datacenters.misplaced; misplaced > 0)
-    out.push_back(Of("datacenters",
-                     std::to_string(misplaced) + " partitions are not yet placed as the replication mode demands"));
+    out.push_back(
+        Of("datacenters", std::format("{} partitions are not yet placed as the replication mode demands", misplaced)));
   const size_t wanted = cluster.default_replication_factor;
   const auto stays = [](const MemberReport& member) { return !member.host.empty() && !member.leaving; };
   if (MembersWhere(cluster, stays).size() < wanted) return out;
   for (const PartitionReport& p : partitions) {
     if (p.replicas.size() >= wanted || (!out.empty() && out.back().topic == p.topic)) continue;
-    out.push_back(Of("few_replicas",
-                     "its replication factor is " + std::to_string(p.replicas.size()) +
-                         ", and the cluster's default is " + std::to_string(wanted) +
-                         "; run `chronikctl topic add-replicas " + ShellOperand(p.topic) + "`",
-                     p.topic));
+    out.push_back(
+        Of("few_replicas",
+           std::format(
+               "its replication factor is {}, and the cluster's default is {}; run `chronikctl topic add-replicas {}`",
+               p.replicas.size(), wanted, ShellOperand(p.topic)),
+           p.topic));
   }
   return out;
 }

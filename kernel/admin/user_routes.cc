@@ -3,6 +3,7 @@
 
 #include <sys/random.h>
 
+#include <format>
 #include <functional>
 #include <utility>
 
@@ -56,8 +57,8 @@ Result<metadata::ChangeUser> ParseUserChange(const std::string& body, bool takes
   }
   metadata::ChangeUser change{root["name"].asString(), {{ScramMechanism::kSha256, {}}, {ScramMechanism::kSha512, {}}}};
   if (change.name.empty() || change.name.size() > security::kMaxUserBytes) {
-    return InvalidUser("a user name must have 1 to " + std::to_string(security::kMaxUserBytes) + " bytes, not " +
-                       std::to_string(change.name.size()));
+    return InvalidUser(
+        std::format("a user name must have 1 to {} bytes, not {}", security::kMaxUserBytes, change.name.size()));
   }
   if (!takes_password) return change;
   // SASL PLAIN separates its fields with NUL.

@@ -2,6 +2,7 @@
 #include "kernel/api/access.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "kernel/protocol/errors.h"
@@ -78,9 +79,8 @@ int16_t Access::Deny(Permission permission, std::string_view name, std::string_v
                                session_.listener(),
                                session_.address(),
                                std::string(api_),
-                               std::string(security::NameOf(permission.operation)) + ' ' +
-                                   std::string(security::NameOf(permission.type)) + " '" +
-                                   std::string(name.substr(0, metadata::kMaxNameBytes)) + "'"};
+                               std::format("{} {} '{}'", security::NameOf(permission.operation),
+                                           security::NameOf(permission.type), name.substr(0, metadata::kMaxNameBytes))};
     if (!group.empty()) event.groups.emplace_back(group);
     security_.audit->Record(std::move(event));
   }
@@ -121,7 +121,7 @@ void Access::Finish(std::span<const int16_t> errors) {
     security_.audit->Record({security::AuditEvent::Kind::kChange, session_.principal(), session_.listener(),
                              session_.address(), std::string(api_), std::move(what),
                              code ? AuditResult({&*code, 1}) : AuditResult(errors),
-                             series_.empty() ? "" : std::to_string(line++) + ' ' + series_, allowing_groups_});
+                             series_.empty() ? "" : std::format("{} {}", line++, series_), allowing_groups_});
   }
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <format>
 #include <optional>
 #include <span>
 #include <string>
@@ -86,7 +87,7 @@ inline constexpr const char* kDeniedMessage = "authorization failed";
 
 inline std::string PartitionLabel(const std::string& topic, int32_t partition) {
   constexpr size_t kTopicNameMax = 249;
-  return topic.substr(0, kTopicNameMax) + "-" + std::to_string(partition);
+  return std::format("{}-{}", topic.substr(0, kTopicNameMax), partition);
 }
 
 // Puts the result of Access::Check into an entry of a response, and returns whether it is a denial.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // DescribeAcls (key 29), CreateAcls (key 30) and DeleteAcls (key 31).
+#include <format>
 #include <map>
 #include <span>
 #include <utility>
@@ -25,7 +26,7 @@ constexpr size_t kMaxAclsPerRequest = 10000;    // as in Kafka
 constexpr size_t kMaxFiltersPerRequest = 1000;  // each may scan all ACLs
 
 Error TooManyAcls(size_t limit, const char* what) {
-  return {ErrorCode::kPolicyViolation, "one request can have at most " + std::to_string(limit) + " " + what};
+  return {ErrorCode::kPolicyViolation, std::format("one request can have at most {} {}", limit, what)};
 }
 
 // Returns false after it has given the reason to each entry.

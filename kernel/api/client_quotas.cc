@@ -2,6 +2,7 @@
 // DescribeClientQuotas (key 48) and AlterClientQuotas (key 49), of KIP-546.
 #include <algorithm>
 #include <cstdint>
+#include <format>
 #include <map>
 #include <sstream>
 #include <utility>
@@ -82,9 +83,9 @@ Result<QuotaEntity> ReadEntity(const EntityParts& parts) {
     const security::EntityPart* const part = PartNamed(type);
     if (part == nullptr) return InvalidQuota("the entity type '" + type + "' is unknown");
     if (name && (name->empty() || name->size() > metadata::kMaxLongNameBytes))
-      return InvalidQuota("the name of an entity has 1 to " + std::to_string(metadata::kMaxLongNameBytes) + " bytes");
+      return InvalidQuota(std::format("the name of an entity has 1 to {} bytes", metadata::kMaxLongNameBytes));
     if (type == "ip" && name && name->size() > kHostNameBytesMax)
-      return InvalidQuota("a name of " + std::to_string(name->size()) + " bytes is no IP address or host name");
+      return InvalidQuota(std::format("a name of {} bytes is no IP address or host name", name->size()));
     entity.*part->member = QuotaNameOf(type, name);
   }
   if (!entity.ip.absent() && parts.size() > 1) return InvalidQuota("ip does not go with user or client-id");
@@ -97,8 +98,7 @@ Status CheckRate(metadata::QuotaKind kind, double rate) {
   CHRONIK_RETURN_IF_ERROR(security::CheckQuotaRate(kind, rate));
   const int64_t most = kind == kConnections ? INT32_MAX : INT64_MAX;
   if (kind == kRequestPercent || kind == kMutations || rate <= static_cast<double>(most)) return {};
-  return InvalidQuota(std::string(security::QuotaKey(kind)) + " can be at most " + std::to_string(most) + ", not " +
-                      std::to_string(rate));
+  return InvalidQuota(std::format("{} can be at most {}, not {}", security::QuotaKey(kind), most, rate));
 }
 
 Result<metadata::ChangeQuotas> ReadChange(const AlterClientQuotasRequest::EntryData& entry) {

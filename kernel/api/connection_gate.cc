@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/api/connection_gate.h"
 
+#include <format>
 #include <utility>
 
 #include "kernel/metadata/config_value.h"
@@ -26,7 +27,7 @@ Result<std::shared_ptr<void>> ConnectionGate::TakePlace(const metadata::Metadata
   for (const auto& [limit, count] :
        {std::pair(metadata::kMaxConnections, counts_->total), std::pair(metadata::kMaxConnectionsPerIp, from_there)}) {
     if (count < LimitOf(image, settings, limit)) continue;
-    return Error{ErrorCode::kThrottled, "there are " + std::to_string(count) + " connections already (" + limit + ")"};
+    return Error{ErrorCode::kThrottled, std::format("there are {} connections already ({})", count, limit)};
   }
   ++counts_->total;
   ++counts_->by_address[address];

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/api/owners.h"
 
+#include <format>
 #include <string_view>
 
 #include "kernel/api/config_values.h"
@@ -57,8 +58,9 @@ Result<metadata::ChangeResourceConfigs> PlanOwnerChange(const model::TopicConfig
   const auto& [name, how, value] = change.changes.front();
   if (how == model::ConfigChange::How::kDelete) return metadata::SetOwner(key, std::nullopt);
   if (how != model::ConfigChange::How::kSet || !value || value->empty() || value->size() > metadata::kMaxNameBytes) {
-    return Error{ErrorCode::kInvalidConfig, "the owner of '" + key + "' can only be deleted, or set to 1 to " +
-                                                std::to_string(metadata::kMaxNameBytes) + " bytes"};
+    return Error{
+        ErrorCode::kInvalidConfig,
+        std::format("the owner of '{}' can only be deleted, or set to 1 to {} bytes", key, metadata::kMaxNameBytes)};
   }
   return metadata::SetOwner(key, value);
 }

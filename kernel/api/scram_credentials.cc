@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // DescribeUserScramCredentials (key 50) and AlterUserScramCredentials (key 51): the cluster's users (KIP-554).
+#include <format>
 #include <map>
 #include <utility>
 
@@ -31,9 +32,9 @@ struct UserChange {
     command.name = name;
     if (name.empty() || name.size() > security::kMaxUserBytes) {
       Refuse(KafkaError::kUnacceptableCredential,
-             "a user name has 1 to " + std::to_string(security::kMaxUserBytes) + " bytes");
+             std::format("a user name has 1 to {} bytes", security::kMaxUserBytes));
     } else if (mechanism != ScramMechanism::kSha256 && mechanism != ScramMechanism::kSha512) {
-      Refuse(KafkaError::kUnsupportedSaslMechanism, "there is no SCRAM mechanism " + std::to_string(number));
+      Refuse(KafkaError::kUnsupportedSaslMechanism, std::format("there is no SCRAM mechanism {}", number));
     } else if (command.credentials.contains(mechanism)) {
       Refuse(KafkaError::kDuplicateResource, "the request changes a credential twice");
     }
@@ -51,9 +52,8 @@ void AddUpsertion(const AlterUserScramCredentialsRequest::ScramCredentialUpserti
   const auto mechanism = static_cast<ScramMechanism>(wire.mechanism);
   if (wire.iterations < security::kMinScramIterations || wire.iterations > security::kMaxScramIterations) {
     return change.Refuse(KafkaError::kUnacceptableCredential,
-                         "iterations must be " + std::to_string(security::kMinScramIterations) + " to " +
-                             std::to_string(security::kMaxScramIterations) + ", not " +
-                             std::to_string(wire.iterations));
+                         std::format("iterations must be {} to {}, not {}", security::kMinScramIterations,
+                                     security::kMaxScramIterations, wire.iterations));
   }
   if (wire.salt.size() > metadata::kMaxNameBytes || wire.salted_password.size() != security::ScramKeyBytes(mechanism))
     return change.Refuse(KafkaError::kUnacceptableCredential, "the salt or the salted password has a wrong length");
@@ -83,8 +83,8 @@ void AlterUsers(CallPtr call, const AlterUserScramCredentialsRequest& request, c
     response.results.push_back({name, protocol::ToInt16(change.error), change.why});
     if (!allowed.ok() || change.error != KafkaError::kNone) continue;
     for (const auto& [mechanism, credential] : change.command.credentials) {
-      call->access.NoteChange(std::string(credential ? "set " : "delete ") +
-                              std::string(security::ScramName(mechanism)) + " of user '" + name + "'");
+      call->access.NoteChange(
+          std::format("{}{} of user '{}'", credential ? "set " : "delete ", security::ScramName(mechanism), name));
     }
     commands.emplace_back(std::move(change.command));
   }

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <format>
 #include <string>
 #include <utility>
 
@@ -31,7 +32,7 @@ void HandleUnregisterBroker(CallPtr call) {
   protocol::UnregisterBrokerRequest request;
   if (!call->Decode(&request) || !call->Authorize(protocol::UnregisterBrokerResponse(), kAlterCluster)) return;
   const NodeId node(static_cast<uint64_t>(request.broker_id));
-  const std::string name = "broker " + std::to_string(request.broker_id);
+  const std::string name = std::format("broker {}", request.broker_id);
   broker::Broker& broker = call->broker;
   if (broker.cluster.image()->FindBroker(node) == nullptr)
     return ReplyToUnregister(*call, Error{ErrorCode::kNotFound, "there is no " + name});

@@ -4,6 +4,7 @@
 #include "kernel/protocol/generated/update_features.h"
 
 #include <algorithm>
+#include <format>
 #include <optional>
 #include <set>
 #include <string>
@@ -26,7 +27,7 @@ Result<std::optional<int16_t>> WantedVersion(const Call& call, const UpdateFeatu
   const std::vector<KafkaFeature> rows = KafkaFeaturesOf(call.services.rows(), call.broker.cluster.settings());
   for (const auto& update : request.feature_updates) {
     const auto refuse = [&update](const std::string& why) {
-      return Error{ErrorCode::kInvalidArgument, "feature '" + update.feature + "' " + why};
+      return Error{ErrorCode::kInvalidArgument, std::format("feature '{}' {}", update.feature, why)};
     };
     if (!names.insert(update.feature).second) return refuse("is named twice");
     if (update.feature == metadata::kClusterVersionFeature) {
@@ -37,7 +38,7 @@ Result<std::optional<int16_t>> WantedVersion(const Call& call, const UpdateFeatu
     const std::string upgradable(metadata::kClusterVersionFeature);
     if (row == rows.end()) return refuse("does not exist; there is " + upgradable);
     if (update.max_version_level != row->level)
-      return refuse("is always at level " + std::to_string(row->level) + "; an upgrade raises " + upgradable);
+      return refuse(std::format("is always at level {}; an upgrade raises {}", row->level, upgradable));
   }
   return version;
 }
@@ -65,7 +66,7 @@ void HandleUpdateFeatures(CallPtr call) {
   if (!version.ok()) return ReplyToUpdate(*call, request, version.error());
   const std::optional<int16_t> wanted = *version;
   if (!wanted) return ReplyToUpdate(*call, request, {});
-  if (!request.validate_only) call->access.NoteChange("cluster version " + std::to_string(*wanted));
+  if (!request.validate_only) call->access.NoteChange(std::format("cluster version {}", *wanted));
   broker::Broker& broker = call->broker;
   broker.admin.FinalizeUpgrade(
       *wanted, request.validate_only, std::chrono::milliseconds(std::max(request.timeout_ms, 0)),

@@ -2,6 +2,7 @@
 #include "kernel/api/weight.h"
 
 #include <algorithm>
+#include <format>
 #include <span>
 #include <string>
 
@@ -22,9 +23,9 @@ Result<size_t> WeightOf(const Rows& rows, const Bytes& frame, size_t weight_max)
   });
   if (reader.weight() <= weight_max) return api->cost.held_until_answer ? reader.weight() : 0;
   return Error{ErrorCode::kPolicyViolation,
-               "a request of " + std::string(api->name) + " would take more than " + std::to_string(weight_max >> 20) +
-                   " MiB to serve; its lists may have about " + std::to_string(weight_max / api->cost.element_bytes) +
-                   " elements in all (broker.memory_budget)"};
+               std::format("a request of {} would take more than {} MiB to serve; its lists may have about {} elements "
+                           "in all (broker.memory_budget)",
+                           api->name, weight_max >> 20, weight_max / api->cost.element_bytes)};
 }
 
 }  // namespace chronik::api

@@ -3,6 +3,7 @@
 // or a failover, if the coordinator's log and the partition's have lost different records. Coordinators do not use it.
 #include "kernel/protocol/generated/write_txn_markers.h"
 
+#include <format>
 #include <string>
 #include <utility>
 #include <vector>
@@ -58,9 +59,9 @@ void HandleWriteTxnMarkers(CallPtr call) {
         markers.push_back({*ref, ProducerId(asked.producer_id), asked.producer_epoch, asked.coordinator_epoch,
                            asked.transaction_result, asked.transaction_version >= 2});
         places.push_back({response.markers.size() - 1, out.topics.size() - 1, partitions.size() - 1});
-        call->access.NoteChange(std::string(asked.transaction_result ? "commit" : "abort") +
-                                " the transaction of producer " + std::to_string(asked.producer_id) + " in " +
-                                topic.name + "-" + std::to_string(index));
+        call->access.NoteChange(std::format("{} the transaction of producer {} in {}-{}",
+                                            asked.transaction_result ? "commit" : "abort", asked.producer_id,
+                                            topic.name, index));
       }
     }
   }

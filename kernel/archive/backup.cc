@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <format>
 #include <iterator>
 
 #include "kernel/archive/key_text.h"
@@ -67,9 +68,9 @@ std::string BackupPrefix(std::string_view cluster_id, GroupId group) {
 
 std::string BackupKey(std::string_view cluster_id, GroupId group, Term term, uint64_t manifest_version,
                       const Backup& backup, WallTime now) {
-  return BackupPrefix(cluster_id, group) + Padded(term.value) + "-" + Padded(manifest_version) + "-" +
-         std::to_string(backup.chunks.front().first.value) + "-" + std::to_string(backup.chunks.back().last.value) +
-         "-" + std::to_string(now.time_since_epoch().count());
+  return std::format("{}{}-{}-{}-{}-{}", BackupPrefix(cluster_id, group), Padded(term.value), Padded(manifest_version),
+                     backup.chunks.front().first.value, backup.chunks.back().last.value,
+                     now.time_since_epoch().count());
 }
 
 std::optional<ParsedBackupKey> ParseBackupKey(std::string_view cluster_id, std::string_view key) {

@@ -2,6 +2,7 @@
 #include "kernel/archive/block.h"
 
 #include <algorithm>
+#include <format>
 #include <string>
 #include <utility>
 
@@ -108,7 +109,7 @@ Bytes EncodeBlock(std::span<const log::Entry> entries, records::Codec codec, Blo
 
 Result<std::vector<log::Entry>> DecodeBlock(const Bytes& stored, const BlockInfo& info) {
   if (stored.size() != info.stored_bytes || Crc32c(stored) != info.crc)
-    return Error{ErrorCode::kCorrupt, "the block at byte " + std::to_string(info.position) + " fails its checksum"};
+    return Error{ErrorCode::kCorrupt, std::format("the block at byte {} fails its checksum", info.position)};
   if (info.codec == records::Codec::kNone) return Split(stored, info);
   const auto plain = records::Decompress(info.codec, stored, info.plain_bytes);
   if (!plain.ok()) return Error{ErrorCode::kCorrupt, plain.error().message};
@@ -138,7 +139,7 @@ Result<BlockIndex> DecodeBlockIndex(ByteView bytes, const Chunk& chunk) {
   if (bytes.size() != chunk.index_bytes || Crc32c(bytes) != chunk.index_crc || in.Take<uint32_t>() != kIndexMagic)
     return damaged;
   if (const auto format = in.Take<uint8_t>(); format != kChunkFormat)
-    return Error{ErrorCode::kUnsupportedVersion, "the chunk has format " + std::to_string(format)};
+    return Error{ErrorCode::kUnsupportedVersion, std::format("the chunk has format {}", format)};
   BlockIndex index(in.TakeCount(SIZE_MAX, kIndexRowBytesMin));
   BlockInfo previous{.first = {}, .last = chunk.first - 1, .base_offset = {}, .next_offset = chunk.base_offset};
   for (BlockInfo& block : index) {

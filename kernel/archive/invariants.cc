@@ -2,6 +2,7 @@
 #include "kernel/archive/invariants.h"
 
 #include <algorithm>
+#include <format>
 #include <optional>
 #include <span>
 
@@ -37,15 +38,16 @@ Status ValidateChange(const Manifest& manifest, const Change& change, Offset log
   if (!DecodeChange(EncodeChange(change)).ok())
     return Error{ErrorCode::kCorrupt, "the entries that were read for a chunk contradict each other"};
   if (!KeepsReadableRecords(manifest, change, log_start)) {
-    return Error{ErrorCode::kCorrupt, "an upload would move the archive's start to offset " +
-                                          std::to_string(change.start.value) + ", beyond the log start " +
-                                          std::to_string(log_start.value)};
+    return Error{ErrorCode::kCorrupt,
+                 std::format("an upload would move the archive's start to offset {}, beyond the log start {}",
+                             change.start.value, log_start.value)};
   }
   const std::optional<Chunk>& added = change.chunk;
   if (added && !added->verified &&
       std::ranges::any_of(ChunksOverlapping(manifest, added->first, added->last), &Chunk::verified)) {
-    return Error{ErrorCode::kCorrupt, "the chunk from offset " + std::to_string(added->base_offset.value) +
-                                          " was not read back, but would replace one that was"};
+    return Error{ErrorCode::kCorrupt,
+                 std::format("the chunk from offset {} was not read back, but would replace one that was",
+                             added->base_offset.value)};
   }
   return {};
 }

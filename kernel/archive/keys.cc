@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/archive/keys.h"
 
+#include <format>
+
 #include "kernel/archive/key_text.h"
 
 namespace chronik::archive {
@@ -10,7 +12,7 @@ std::string ClusterPrefix(std::string_view cluster_id) { return std::string(clus
 std::string MetadataPrefix(std::string_view cluster_id) { return ClusterPrefix(cluster_id) + "metadata/"; }
 
 std::string PartitionPrefix(std::string_view cluster_id, GroupId group) {
-  return ClusterPrefix(cluster_id) + "partitions/" + std::to_string(group.value) + "/";
+  return std::format("{}partitions/{}/", ClusterPrefix(cluster_id), group.value);
 }
 
 std::string RenewalsPrefix(std::string_view cluster_id) { return ClusterPrefix(cluster_id) + "renewals/"; }
@@ -37,8 +39,8 @@ std::string ManifestKey(std::string_view cluster_id, GroupId group, const Manife
 }
 
 std::string ChunkKey(std::string_view cluster_id, GroupId group, const Chunk& chunk) {
-  return PartitionPrefix(chunk.origin.empty() ? cluster_id : chunk.origin, group) + "chunk-" +
-         Padded(chunk.uploaded_in.value) + "-" + Padded(chunk.first.value) + "-" + std::to_string(chunk.nonce);
+  return std::format("{}chunk-{}-{}-{}", PartitionPrefix(chunk.origin.empty() ? cluster_id : chunk.origin, group),
+                     Padded(chunk.uploaded_in.value), Padded(chunk.first.value), chunk.nonce);
 }
 
 std::optional<ParsedKey> ParseKey(std::string_view key) {

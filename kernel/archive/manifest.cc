@@ -2,6 +2,7 @@
 #include "kernel/archive/manifest.h"
 
 #include <algorithm>
+#include <format>
 #include <string>
 #include <utility>
 
@@ -38,8 +39,8 @@ Position TakePosition(WireReader& in) { return {LogIndex(in.TakeVarint()), Term(
 Status TakeFormat(WireReader& in, const std::string& what) {
   const auto format = in.Take<uint8_t>();
   if (!in.ok() || format == kManifestFormat) return {};
-  return Error{ErrorCode::kUnsupportedVersion, what + " has format " + std::to_string(format) +
-                                                   "; this release reads format " + std::to_string(kManifestFormat)};
+  return Error{ErrorCode::kUnsupportedVersion,
+               std::format("{} has format {}; this release reads format {}", what, format, kManifestFormat)};
 }
 
 }  // namespace

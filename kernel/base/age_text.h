@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <format>
 #include <string>
 
 namespace chronik {
@@ -16,7 +17,7 @@ inline std::string AgeText(std::chrono::seconds age) {
   if (age >= days(1)) return in(days(1), "d", hours(1), "h");
   if (age >= hours(1)) return in(hours(1), "h", minutes(1), "m");
   if (age >= minutes(1)) return in(minutes(1), "m", seconds(1), "s");
-  return std::to_string(age.count()) + "s";
+  return std::format("{}s", age.count());
 }
 
 }  // namespace chronik

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <format>
 #include <string>
 
 namespace chronik {
@@ -14,7 +15,7 @@ inline std::string SizeText(uint64_t bytes) {
   size_t unit = 0;
   uint64_t rest = 0;
   for (; bytes >= 1024; bytes /= 1024, ++unit) rest = bytes % 1024;
-  return std::to_string(bytes) + (unit == 0 ? "" : "." + std::to_string(rest * 10 / 1024)) + kUnits[unit];
+  return std::to_string(bytes) + (unit == 0 ? "" : std::format(".{}", rest * 10 / 1024)) + kUnits[unit];
 }
 
 }  // namespace chronik

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 #include <ctime>
+#include <format>
 #include <string>
 
 namespace chronik {
@@ -14,7 +15,7 @@ inline std::string FormatUtc(int64_t milliseconds) {
   const std::time_t seconds = milliseconds / 1000;
   std::tm parts{};
   std::array<char, 40> text{};
-  if (::gmtime_r(&seconds, &parts) == nullptr) return std::to_string(milliseconds) + " ms";
+  if (::gmtime_r(&seconds, &parts) == nullptr) return std::format("{} ms", milliseconds);
   return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &parts)};
 }
 

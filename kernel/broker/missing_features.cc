@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/broker/missing_features.h"
 
+#include <format>
 #include <string>
 
 #include "kernel/partition/partition.h"
@@ -29,7 +30,7 @@ void MissingFeatures::OnReady(GroupId group) {
 void MissingFeatures::Refuse(const std::string& subject, std::string_view feature) const {
   const Error error{
       ErrorCode::kConfig,
-      "the data has " + subject + ", but this program was built without the feature '" + std::string(feature) + "'"};
+      std::format("the data has {}, but this program was built without the feature '{}'", subject, feature)};
   context_.executor.Post([this, error] { context_.environment.on_fatal(error); });
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <format>
 #include <string>
 #include <utility>
 
@@ -53,8 +54,8 @@ Result<Bytes> PieceAssembler::Add(ByteView piece) {
   const ByteView payload = in.TakeRaw(in.left());
   if (!in.ok() || payload.empty() || frame_bytes > kWholeFrameBytesMax || position > frame_bytes ||
       payload.size() > frame_bytes - position) {
-    return Error{ErrorCode::kCorrupt, "a piece of " + std::to_string(payload.size()) + " bytes at position " +
-                                          std::to_string(position) + " of a frame of " + std::to_string(frame_bytes)};
+    return Error{ErrorCode::kCorrupt, std::format("a piece of {} bytes at position {} of a frame of {}", payload.size(),
+                                                  position, frame_bytes)};
   }
   if (position == 0) {
     uint8_t* ignored = nullptr;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <format>
 #include <limits>
 #include <ranges>
 #include <utility>
@@ -21,7 +22,7 @@ std::string RangeOf(const metadata::ConfigKey& key) {
   using Limits = std::numeric_limits<Number>;
   const Number least = key.min > static_cast<double>(Limits::min()) ? static_cast<Number>(key.min) : Limits::min();
   const Number most = key.max < static_cast<double>(Limits::max()) ? static_cast<Number>(key.max) : Limits::max();
-  return std::to_string(least) + ".." + std::to_string(most);
+  return std::format("{}..{}", least, most);
 }
 
 void SetTypeOfDefault(const metadata::ConfigKey& key, OptionSpec& spec) {
@@ -77,8 +78,8 @@ std::vector<std::string> HeartbeatProblems(const Config& config, std::string_vie
   if (beat == nullptr || session == nullptr || std::get<int64_t>(beat->value) < std::get<int64_t>(session->value))
     return {};
   return {ProblemText(beat->origin.where, interval,
-                      FormatValue(beat->spec, beat->value) + " is not below " + std::string(timeout) + ", " +
-                          FormatValue(session->spec, session->value))};
+                      std::format("{} is not below {}, {}", FormatValue(beat->spec, beat->value), timeout,
+                                  FormatValue(session->spec, session->value)))};
 }
 
 void DeclareTopicDefaults(Schema& schema) {

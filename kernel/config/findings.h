@@ -2,6 +2,7 @@
 // The base of the checks that involve several keys.
 #pragma once
 
+#include <format>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -31,7 +32,7 @@ struct Findings {
     const Entry* const entry = config.Find(name);
     if (entry == nullptr) return "";
     const OptionSpec& spec = entry->spec;
-    return spec.key + " = " + std::string(value) + " in [" + spec.section + "] (" + spec.variable() + ")";
+    return std::format("{} = {} in [{}] ({})", spec.key, value, spec.section, spec.variable());
   }
   void Add(std::string_view name, const std::string& what) {
     if (const Entry* const entry = config.Find(name)) lines.push_back(ProblemText(entry->origin.where, name, what));

@@ -2,6 +2,7 @@
 #include "kernel/config/kafka_names.h"
 
 #include <algorithm>
+#include <format>
 #include <ranges>
 
 #include "kernel/config/keyless_settings.h"
@@ -34,7 +35,7 @@ KafkaNames KafkaNamesOf(const std::vector<OptionSpec>& options) {
 std::string KafkaNameHint(const KafkaNames& names, std::string_view name) {
   const auto ours = names.find(Dotted(name));
   if (ours == names.end()) return "";
-  return "; Kafka's " + ours->first + " is " + (ours->second.empty() ? "not needed" : ours->second) + " here";
+  return std::format("; Kafka's {} is {} here", ours->first, ours->second.empty() ? "not needed" : ours->second);
 }
 
 bool IsOnlyOfBrokers(const KafkaNames& names, std::string_view name) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <format>
 #include <limits>
 #include <optional>
 #include <ranges>
@@ -40,7 +41,7 @@ bool IsWhole(const OptionSpec& spec) {
 }
 
 Error BadKafkaValue(std::string_view text, const std::string& why) {
-  return {ErrorCode::kConfig, "'" + std::string(text) + "' " + why};
+  return {ErrorCode::kConfig, std::format("'{}' {}", text, why)};
 }
 
 Result<FromKafka> NumberFromKafka(const OptionSpec& spec, std::string_view name, std::string_view text) {
@@ -58,7 +59,7 @@ Result<FromKafka> NumberFromKafka(const OptionSpec& spec, std::string_view name,
   const int64_t value = std::clamp(wanted, least, most);
   if (value == wanted || (spec.kafka_fit == KafkaFit::kNearest && wanted >= 0))
     return FromKafka{value, value != wanted};
-  return BadKafkaValue(text, "is outside the range of " + spec.name() + ", " + spec.range);
+  return BadKafkaValue(text, std::format("is outside the range of {}, {}", spec.name(), spec.range));
 }
 
 std::optional<std::string> ValueForKafka(const Entry& entry) {

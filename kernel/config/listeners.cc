@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <format>
 #include <utility>
 
 #include "kernel/config/nearest.h"
@@ -50,7 +51,7 @@ Status SetListenerField(const std::string& name, const std::string& text, Listen
     listener.*member = text;
     return {};
   }
-  return BadListener("unknown field '" + name + "' of a listener" + Suggestion(name, known));
+  return BadListener(std::format("unknown field '{}' of a listener{}", name, Suggestion(name, known)));
 }
 
 Status CheckTlsFields(Listener& listener) {
@@ -98,15 +99,14 @@ Status AddListener(const ListenerFields& fields, std::vector<Listener>& listener
     return BadListener("a listener needs a name of letters, digits, '_' and '-', not '" + listener.name + "'");
   std::ranges::transform(listener.name, listener.name.begin(), [](unsigned char c) { return std::toupper(c); });
   if (const Status complete = CompleteListener(listener); !complete.ok())
-    return BadListener("listener " + listener.name + ": " + complete.error().message);
+    return BadListener(std::format("listener {}: {}", listener.name, complete.error().message));
   for (const Listener& other : listeners) {
     if (other.name == listener.name) return BadListener("two listeners are named " + listener.name);
     if (other.listen == listener.listen && other.listen.port != 0)
-      return BadListener("the listeners " + other.name + " and " + listener.name + " both have " +
-                         other.listen.ToString());
+      return BadListener(
+          std::format("the listeners {} and {} both have {}", other.name, listener.name, other.listen.ToString()));
   }
-  if (listeners.size() == kListenersMax)
-    return BadListener("more than " + std::to_string(kListenersMax) + " listeners");
+  if (listeners.size() == kListenersMax) return BadListener(std::format("more than {} listeners", kListenersMax));
   listeners.push_back(std::move(listener));
   return {};
 }
@@ -133,7 +133,7 @@ Result<ListenerFields> FieldsOfNode(const Node& node) {
   for (const Node& field : node.children) {
     const auto* const text = std::get_if<std::string>(&field.value);
     if (text == nullptr)
-      return BadListener("field '" + field.name + "' of a listener cannot be " + std::string(field.TypeName()));
+      return BadListener(std::format("field '{}' of a listener cannot be {}", field.name, field.TypeName()));
     fields.emplace_back(field.name, *text);
   }
   return fields;
@@ -175,7 +175,7 @@ std::string FormatListeners(const std::vector<Listener>& listeners) {
   for (const Listener& listener : listeners) {
     out += out.size() > 1 ? ", { " : "{ ";
     for (const auto& [field, member] : kTextFields) {
-      if (!(listener.*member).empty()) out += std::string(field) + " = " + QuoteToml(listener.*member) + ", ";
+      if (!(listener.*member).empty()) out += std::format("{} = {}, ", field, QuoteToml(listener.*member));
     }
     if (!listener.advertised.empty()) out += "advertised = " + QuoteToml(listener.advertised.ToString()) + ", ";
     out += "listen = " + QuoteToml(listener.listen.ToString()) + " }";

@@ -2,6 +2,7 @@
 #include "kernel/config/security_checks.h"
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/config/findings.h"
 #include "kernel/config/listeners.h"
@@ -15,14 +16,15 @@ namespace {
 void CheckNamedListeners(Findings& found) {
   for (const Listener& listener : NamedListeners(found.config)) {
     if (listener.listen.IsWildcard() && listener.advertised.port == 0) {
-      found.Add("broker.listeners", "clients cannot be told to connect to " + listener.listen.ToString() +
-                                        "; give the listener " + listener.name + " an `advertised` address");
+      found.Add("broker.listeners",
+                std::format("clients cannot be told to connect to {}; give the listener {} an `advertised` address",
+                            listener.listen.ToString(), listener.name));
     }
     const bool same_address = listener.listen.port != 0 && listener.listen == found.Get<HostPort>("broker.listen");
     if (HasDefaultListener(found.config) && (listener.name == kDefaultListenerName || same_address)) {
-      found.Add("broker.listeners", "the listener " + listener.name +
-                                        " has the name or the address of broker.listen; " +
-                                        "remove broker.listen and broker.advertised_listener, or change the listener");
+      found.Add("broker.listeners", std::format("the listener {} has the name or the address of broker.listen; remove "
+                                                "broker.listen and broker.advertised_listener, or change the listener",
+                                                listener.name));
     }
   }
 }
@@ -64,8 +66,8 @@ std::vector<std::string> SecurityProblems(const Config& config) {
   for (const std::string& user : found.Get<StringList>("security.super_users")) {
     if (!user.contains(':')) {
       found.Add("security.super_users",
-                "'" + user + "' lacks its type: write User:" + user +
-                    (user.contains('=') ? ", or put a subject with commas in double quotes" : ""));
+                std::format("'{}' lacks its type: write User:{}{}", user, user,
+                            user.contains('=') ? ", or put a subject with commas in double quotes" : ""));
     } else if (!user.starts_with("User:") && ToLower(user).starts_with("user:")) {
       found.Add("security.super_users", "'" + user + "' matches no client: its type is written User:");
     } else if (user.contains(";User:") || user == "User:*") {

@@ -2,6 +2,7 @@
 #include "kernel/config/security_options.h"
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/config/findings.h"
 #include "kernel/config/listeners.h"
@@ -22,7 +23,7 @@ void CheckMechanisms(Findings& found) {
     for (const std::string& name : MechanismsOf(listener)) {
       if (std::ranges::count(offered, name) == 0)
         found.Add("broker.listeners",
-                  "listener " + listener.name + ": '" + name + "' is not one of security.sasl_mechanisms");
+                  std::format("listener {}: '{}' is not one of security.sasl_mechanisms", listener.name, name));
     }
   }
   const bool has_jwks = !found.Text("security.oauth.jwks_url").empty();

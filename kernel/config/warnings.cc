@@ -2,6 +2,7 @@
 #include "kernel/config/warnings.h"
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/config/findings.h"
 #include "kernel/config/listeners.h"
@@ -30,8 +31,8 @@ void WarnOfListener(Findings& found) {
     if (own && advertised.empty() && found.Get<bool>("cluster.enabled")) advertised = peer.address;
   }
   if (!listen.IsLoopback() || advertised.empty() || advertised.IsLoopback()) return;
-  found.Add("broker.listen",
-            "only this machine can reach " + listen.ToString() + ", but clients are sent to " + advertised.ToString());
+  found.Add("broker.listen", std::format("only this machine can reach {}, but clients are sent to {}",
+                                         listen.ToString(), advertised.ToString()));
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include "kernel/config/ways_in.h"
 
 #include <algorithm>
+#include <format>
 #include <optional>
 
 #include "kernel/config/listeners.h"
@@ -49,10 +50,10 @@ void CheckAnonymousClients(Findings& found, const std::string& protection) {
   const auto open =
       FirstListener(found, [](const Listener& one) { return !one.listen.IsLoopback() && !RequiresLogin(one); });
   if (!open || found.config.IsWritten(kAuthorizationKey)) return;
-  found.Add(kAuthorizationKey, "anybody who reaches " + open->listen.ToString() +
-                                   " could read, write and delete every topic, although " + protection +
-                                   ". Give that listener a login, or write " + found.Line(kAuthorizationKey, "true") +
-                                   ". To leave it open, write authorization = false");
+  found.Add(kAuthorizationKey,
+            std::format("anybody who reaches {} could read, write and delete every topic, although {}. Give that "
+                        "listener a login, or write {}. To leave it open, write authorization = false",
+                        open->listen.ToString(), protection, found.Line(kAuthorizationKey, "true")));
 }
 
 // Unlike SCRAM, PLAIN and OAUTHBEARER send the credential itself.

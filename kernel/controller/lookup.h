@@ -2,6 +2,7 @@
 // Finds a partition that a request names, or the error to return.
 #pragma once
 
+#include <format>
 #include <string>
 
 #include "kernel/controller/context.h"
@@ -16,10 +17,10 @@ inline Result<const metadata::Partition*> FindPartition(const Context& context, 
   if (!topic) return Error{ErrorCode::kUnknownTopic, "there is no topic '" + name + "'"};
   const auto count = static_cast<int32_t>(topic->partitions.size());
   if (index.value < 0 || index.value >= count)
-    return Error{ErrorCode::kUnknownPartition, "topic '" + name + "' has partitions 0 to " + std::to_string(count - 1)};
+    return Error{ErrorCode::kUnknownPartition, std::format("topic '{}' has partitions 0 to {}", name, count - 1)};
   return &topic->partitions[static_cast<size_t>(index.value)];
 }
 
-inline std::string NameOf(NodeId node) { return "node " + std::to_string(node.value); }
+inline std::string NameOf(NodeId node) { return std::format("node {}", node.value); }
 
 }  // namespace chronik::controller

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/groups/loss_record.h"
 
+#include <format>
 #include <string>
 #include <utility>
 
@@ -66,7 +67,7 @@ Result<std::optional<LossRecord>> DecodeLossRecord(ByteView key, std::optional<B
   RecordReader value_in(value.value_or(ByteView()));
   const int16_t version = value ? value_in.Take<int16_t>() : kLossValueVersion;
   if (version != kLossValueVersion)
-    return Error{ErrorCode::kUnsupportedVersion, "a loss record has the unknown version " + std::to_string(version)};
+    return Error{ErrorCode::kUnsupportedVersion, std::format("a loss record has the unknown version {}", version)};
   LossRecord record = kind == kAppliedLossesKind ? LossRecord(TakeAppliedLosses(key_in, value ? &value_in : nullptr))
                                                  : LossRecord(TakePendingLimit(key_in, value_in));
   if (!key_in.ok() || !value_in.ok()) return Error{ErrorCode::kCorrupt, "a loss record is malformed"};

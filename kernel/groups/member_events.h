@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <format>
 #include <string>
 
 #include "kernel/base/clock.h"
@@ -18,7 +19,7 @@ inline constexpr EventKind kMemberRemoved{"group", "member_removed"};
 inline constexpr EventKind kRebalanced{"group", "rebalanced"};
 inline constexpr EventKind kRecordsMissed{"group", "records_missed"};
 
-inline std::string TextOf(Duration timeout) { return std::to_string(timeout / std::chrono::milliseconds(1)) + " ms"; }
+inline std::string TextOf(Duration timeout) { return std::format("{} ms", timeout / std::chrono::milliseconds(1)); }
 
 // `reason` is the client's own, and may be empty (KIP-800).
 inline std::string WithReason(const std::string& action, const std::string& reason) {

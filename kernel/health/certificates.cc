@@ -2,6 +2,7 @@
 #include "kernel/health/certificates.h"
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/base/utc_time.h"
 #include "kernel/health/conditions.h"
@@ -20,8 +21,8 @@ bool EndsSoon(const Certificate& certificate, int64_t now) {
 }
 
 std::string PeriodOf(const std::string& file, const Certificate& certificate) {
-  return file + ": the certificate " + certificate.subject + " is valid from " +
-         FormatUtc(certificate.not_before * 1000) + " until " + FormatUtc(certificate.not_after * 1000);
+  return std::format("{}: the certificate {} is valid from {} until {}", file, certificate.subject,
+                     FormatUtc(certificate.not_before * 1000), FormatUtc(certificate.not_after * 1000));
 }
 
 }  // namespace

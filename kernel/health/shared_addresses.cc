@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/health/shared_addresses.h"
 
+#include <format>
+
 #include "kernel/health/conditions.h"
 
 namespace chronik::health {
@@ -11,8 +13,8 @@ std::multimap<NodeId, model::Finding> SharedAddresses(const std::vector<Advertis
   for (const auto& [node, listener, address] : advertised) {
     const NodeId first = first_users.try_emplace(address, node).first->second;
     if (first == node) continue;
-    findings.emplace(node, Found("shared_address", "its listener " + listener + " advertises " + address +
-                                                       ", as node " + std::to_string(first.value) + " does"));
+    findings.emplace(node, Found("shared_address", std::format("its listener {} advertises {}, as node {} does",
+                                                               listener, address, first.value)));
   }
   return findings;
 }

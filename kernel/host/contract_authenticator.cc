@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <format>
 #include <string>
 #include <string_view>
 
@@ -66,7 +67,7 @@ ContractAuthenticator::~ContractAuthenticator() {
 chr_status ContractAuthenticator::Authenticate(const chr_credentials* credentials, chr_identity_done done) {
   if ((credentials->mechanism & real_.mechanisms) == 0) {
     monitor_->HostViolation("AN-1", kAuthenticate,
-                            "the plugin lacks mechanism " + std::to_string(credentials->mechanism));
+                            std::format("the plugin lacks mechanism {}", credentials->mechanism));
     return CHR_E_UNSUPPORTED;
   }
   std::unique_lock lock(mutex_);
@@ -81,7 +82,7 @@ chr_status ContractAuthenticator::Authenticate(const chr_credentials* credential
   const ContractMonitor::Call call(monitor_, kAuthenticate, ContractMonitor::Call::Kind::kIo);
   const chr_status status = real_.authenticate(self_, credentials, {&Complete, reinterpret_cast<void*>(ticket)});
   if (status < 0 || status == CHR_PENDING) return Returned(ticket, monitor_->KnownStatus(kAuthenticate, status));
-  monitor_->Violation("AN-2", kAuthenticate, "it returned " + std::to_string(status) + ", not CHR_PENDING or an error");
+  monitor_->Violation("AN-2", kAuthenticate, std::format("it returned {}, not CHR_PENDING or an error", status));
   return Returned(ticket, CHR_E_INTERNAL);
 }
 
@@ -154,7 +155,7 @@ void ContractAuthenticator::Stopped() {
   const std::scoped_lock lock(mutex_);
   stopped_ = true;
   if (open_.empty()) return;
-  monitor_->Violation("AN-4", "stop", "it completed before " + std::to_string(open_.size()) + " authentications");
+  monitor_->Violation("AN-4", "stop", std::format("it completed before {} authentications", open_.size()));
 }
 
 }  // namespace chronik::host

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/host/contract_authorizer.h"
 
+#include <format>
 #include <string>
 
 namespace chronik::host {
@@ -25,7 +26,7 @@ int32_t ContractAuthorizer::Authorize(const chr_action* action) {
   if (decision == CHR_DECISION_DENY || decision == CHR_DECISION_ALLOW || decision == CHR_DECISION_ABSTAIN) {
     return decision;
   }
-  monitor_->Violation("AZ-1", "authorize", "it returned " + std::to_string(decision) + ", which is not a decision");
+  monitor_->Violation("AZ-1", "authorize", std::format("it returned {}, which is not a decision", decision));
   return CHR_DECISION_DENY;
 }
 

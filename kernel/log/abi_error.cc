@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Translates the statuses of a log store plugin.
+#include <format>
 #include <utility>
 
 #include "kernel/log/log_store.h"
@@ -23,7 +24,7 @@ Error FromAbi(chr_status status, std::string message) {
     case CHR_E_CLOSED: return make(ErrorCode::kShuttingDown, "cancelled by the log store");
     case CHR_E_IO:
     case CHR_E_FATAL: return make(ErrorCode::kStorage, "the log store failed");
-    default: return make(ErrorCode::kPlugin, "log store status " + std::to_string(status));
+    default: return make(ErrorCode::kPlugin, std::format("log store status {}", status));
   }
 }
 

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <format>
 
 namespace chronik::main {
 namespace {
@@ -25,7 +26,7 @@ std::string ChronikctlPath() {
 
 Status ApplyFile(const std::string& file, const std::vector<config::Listener>& listeners, const std::string& admin) {
   const auto failed = [&file](const std::string& why) {
-    return Error{ErrorCode::kConfig, "--apply " + file + ": " + why};
+    return Error{ErrorCode::kConfig, std::format("--apply {}: {}", file, why)};
   };
   const auto plain = std::ranges::find(listeners, "plaintext", &config::Listener::protocol);
   if (plain == listeners.end()) return failed("the broker has no plaintext listener");
@@ -46,13 +47,13 @@ Status ApplyFile(const std::string& file, const std::vector<config::Listener>& l
   pid_t child = 0;
   const int error = ::posix_spawnp(&child, arguments.front(), &actions, nullptr, arguments.data(), environ);
   ::posix_spawn_file_actions_destroy(&actions);
-  if (error != 0) return failed("cannot run " + words.front() + ": " + std::strerror(error));
+  if (error != 0) return failed(std::format("cannot run {}: {}", words.front(), std::strerror(error)));
   int status = 0;
   while (::waitpid(child, &status, 0) < 0) {
     if (errno != EINTR) return failed(std::string("cannot wait for chronikctl: ") + std::strerror(errno));
   }
-  if (WIFSIGNALED(status)) return failed("chronikctl was ended by signal " + std::to_string(WTERMSIG(status)));
-  if (status != 0) return failed("chronikctl exited with " + std::to_string(WEXITSTATUS(status)));
+  if (WIFSIGNALED(status)) return failed(std::format("chronikctl was ended by signal {}", WTERMSIG(status)));
+  if (status != 0) return failed(std::format("chronikctl exited with {}", WEXITSTATUS(status)));
   return {};
 }
 

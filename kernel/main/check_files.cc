@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <ctime>
 #include <filesystem>
+#include <format>
 
 #include "kernel/main/credential_files.h"
 #include "kernel/main/named_listeners.h"
@@ -48,7 +49,7 @@ std::vector<std::string> FileProblems(const Setup& setup) {
     const bool usable = name == "security.audit_log" ? CanAppendTo(path, setup.settings.broker.data_dir)
                                                      : !name.ends_with("_file") || ::access(path.c_str(), R_OK) == 0;
     if (const int error = errno; !usable)
-      lines.push_back(name + " = \"" + path + "\": " + std::system_category().message(error));
+      lines.push_back(std::format("{} = \"{}\": {}", name, path, std::system_category().message(error)));
   }
   return lines;
 }

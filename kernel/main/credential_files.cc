@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <ctime>
 #include <filesystem>
+#include <format>
 #include <string_view>
 #include <utility>
 
@@ -135,10 +136,11 @@ void CredentialFiles::Check(int64_t now, std::vector<model::Finding>& out) {
     for (const std::string& problem : owner.problems)
       out.push_back(health::Found("unusable_credentials", problem, true));
     if (!owner.certificate_names_host) {
-      out.push_back(health::Found("certificate_mismatch", name + ".tls_cert_file = \"" +
-                                                              owner.paths.at("tls_cert_file") +
-                                                              "\": the certificate does not name the advertised host " +
-                                                              owner.host + ", so clients reject it"));
+      out.push_back(health::Found(
+          "certificate_mismatch",
+          std::format(
+              "{}.tls_cert_file = \"{}\": the certificate does not name the advertised host {}, so clients reject it",
+              name, owner.paths.at("tls_cert_file"), owner.host)));
     }
     for (const auto& [key, certificates] : owner.certificates) {
       if (certificates.empty()) continue;
@@ -147,7 +149,7 @@ void CredentialFiles::Check(int64_t now, std::vector<model::Finding>& out) {
           .Gauge("chronik_tls_file_expiry_timestamp_seconds", "When the first certificate in a file expires",
                  {{"setting", setting}})
           .Set(static_cast<double>(std::ranges::min(certificates, {}, &health::Certificate::not_after).not_after));
-      const std::string file = setting + " = \"" + owner.paths.at(key) + "\"";
+      const std::string file = std::format("{} = \"{}\"", setting, owner.paths.at(key));
       auto finding = key == "tls_cert_file"
                          ? health::JudgeChain(file, certificates, now)
                          : health::JudgeAuthorities(file, certificates, owner.certificates.at("tls_cert_file"), now);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <climits>
+#include <format>
 #include <memory>
 #include <optional>
 #include <string>
@@ -52,9 +53,11 @@ Status CheckMounted(const std::filesystem::path& directory, const MountTables& t
     const std::filesystem::path point = ResolvedPath(listed);
     const auto provides = [&](const auto& mount) { return IsAtOrBelow(mount, point) && IsAtOrBelow(place, mount); };
     if (!point.has_relative_path() || !IsAtOrBelow(place, point) || std::ranges::any_of(*mounted, provides)) continue;
-    return Error{ErrorCode::kConfig, place.string() + " is on a disk that is not mounted: " + tables.wanted +
-                                         " lists " + listed.string() +
-                                         ". Mount it, or remove that line; nothing was changed"};
+    return Error{
+        ErrorCode::kConfig,
+        std::format(
+            "{} is on a disk that is not mounted: {} lists {}. Mount it, or remove that line; nothing was changed",
+            place.string(), tables.wanted, listed.string())};
   }
   return {};
 }

@@ -2,6 +2,7 @@
 #include "kernel/main/named_listeners.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 namespace chronik::main {
@@ -27,7 +28,7 @@ Result<NamedListeners> NamedListeners::Load(const config::Settings& settings) {
 Status NamedListeners::Bind(server::Server& server) {
   for (auto& [config, listener] : entries_) {
     const Result<uint16_t> port = server.Listen(config.listen.host, config.listen.port, listener);
-    if (!port.ok()) return Error{port.error().code, "listener " + config.name + ": " + port.error().message};
+    if (!port.ok()) return Error{port.error().code, std::format("listener {}: {}", config.name, port.error().message)};
     config.listen.port = *port;
   }
   return {};

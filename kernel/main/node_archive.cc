@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <format>
 #include <future>
 #include <iostream>
 
@@ -49,7 +50,7 @@ Status Node::Impl::StartSink() {
   sink = std::make_unique<sink::PluginSink>(sink_plugin.table(), sink_plugin.self());
   return StartInBackground([this] {
     for (uint32_t i = 0; i < std::max(1U, resources.shards / kShardsPerArchiveWorker); ++i)
-      archive_workers.push_back(std::make_unique<server::Shard>("archive-" + std::to_string(i)));
+      archive_workers.push_back(std::make_unique<server::Shard>(std::format("archive-{}", i)));
     return sink_plugin.Start();
   });
 }

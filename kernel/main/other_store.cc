@@ -4,6 +4,8 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
+#include <format>
+
 #include "kernel/main/check_plugins.h"
 #include "kernel/main/data_directory.h"
 #include "kernel/main/missing_mount.h"
@@ -31,7 +33,7 @@ OtherStore::OtherStore(const Setup& setup, size_t index, host::HostServices serv
       tasks_(BlockingThreads(shards.size())),
       services_(std::move(services)),
       log_(std::move(shards)),
-      control_("store-" + std::to_string(index + 1)) {
+      control_(std::format("store-{}", index + 1)) {
   services_.tasks = &tasks_;
   services_.on_fatal = [](const auto&...) {};  // the broker asks for the failure
 }

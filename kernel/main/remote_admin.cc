@@ -2,6 +2,7 @@
 #include "kernel/main/remote_admin.h"
 
 #include <cstdint>
+#include <format>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -42,7 +43,7 @@ void AuditDenial(const api::Call& call, const admin::Request& request, const std
                              request.listener,
                              request.address,
                              "ChronikAdmin",
-                             lacking + " for " + request.method + " " + request.path};
+                             std::format("{} for {} {}", lacking, request.method, request.path)};
   if (!request.group.empty()) event.groups = {request.group};
   audit->Record(std::move(event));
 }
@@ -82,8 +83,9 @@ std::string RemoteAdmin::Refusal(const api::Call& call, admin::Request& request)
   if (!verdict.allowed) {
     request.group = verdict.group;
     const std::string operation(security::NameOf(needed.operation));
-    AuditDenial(call, request, operation + " cluster '" + std::string(metadata::kClusterResource) + "'");
-    return "authorization failed: " + request.principal + " needs the operation '" + operation + "' on the cluster";
+    AuditDenial(call, request, std::format("{} cluster '{}'", operation, metadata::kClusterResource));
+    return std::format("authorization failed: {} needs the operation '{}' on the cluster", request.principal,
+                       operation);
   }
   const bool off = api_ == nullptr || mode_ == "off";
   if (!off && (call.access.enforced() || mode_ == "open")) {

@@ -11,6 +11,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <format>
 #include <vector>
 
 namespace chronik::main {
@@ -49,14 +50,14 @@ Result<std::string> ScratchDirectory::Create() {
   const char* const parent = std::getenv("TMPDIR");
   std::string path = std::string(parent != nullptr && *parent != '\0' ? parent : "/tmp") + "/chronik-dev-XXXXXX";
   const auto failed = [&path](const std::string& why) {
-    return Error{ErrorCode::kStorage, "--dev cannot set up " + path + ": " + why + "; TMPDIR chooses the place"};
+    return Error{ErrorCode::kStorage, std::format("--dev cannot set up {}: {}; TMPDIR chooses the place", path, why)};
   };
   if (::mkdtemp(path.data()) == nullptr) return failed(std::strerror(errno));
   path_ = path;
   std::error_code unknown;
   if (const auto space = std::filesystem::space(path, unknown);
       !unknown && space.capacity > 0 && space.free < kScratchBytesMin)
-    return failed("only " + std::to_string(space.free) + " bytes are free");
+    return failed(std::format("only {} bytes are free", space.free));
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return failed(std::strerror(errno));
   lifeline_ = ends[1];

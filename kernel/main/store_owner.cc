@@ -3,6 +3,7 @@
 
 #include <json/json.h>
 
+#include <format>
 #include <fstream>
 #include <optional>
 #include <string>
@@ -40,8 +41,9 @@ Status CheckStoreOwner(const std::filesystem::path& store, const std::filesystem
   std::error_code unreadable;
   if (!fs::exists(fs::path(owner->data_dir) / "identity.json", unreadable) && !unreadable) return {};
   return Error{ErrorCode::kConfig,
-               owner->store + " belongs to the data directory " + owner->data_dir + ", not to " + data_dir.string() +
-                   ". Give a copy of a node its own copy of each store. To move a data directory, rename the original"};
+               std::format("{} belongs to the data directory {}, not to {}. Give a copy of a node its own copy of each "
+                           "store. To move a data directory, rename the original",
+                           owner->store, owner->data_dir, data_dir.string())};
 }
 
 Status RecordStoreOwner(const std::filesystem::path& store, const std::filesystem::path& data_dir,

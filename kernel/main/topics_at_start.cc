@@ -2,6 +2,7 @@
 #include "kernel/main/topics_at_start.h"
 
 #include <chrono>
+#include <format>
 #include <string>
 #include <vector>
 
@@ -23,7 +24,7 @@ Status CreateIfMissing(const model::NewTopic& topic, broker::BrokerNode& broker,
   };
   const auto created = AwaitOnShard<Status>(shard, create);
   if (created.ok()) return {};
-  const std::string why = "topic '" + topic.name + "': " + created.error().message;
+  const std::string why = std::format("topic '{}': {}", topic.name, created.error().message);
   // In a cluster, the other nodes may have yet to register.
   if (broker.settings().clustered()) return Error{created.error().code, why};
   return Error{ErrorCode::kConfig, std::string(config::kInitialTopicsKey) + ": " + why};

@@ -2,6 +2,7 @@
 #include "kernel/membership/bootstrap.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "kernel/base/mutation.h"
@@ -59,11 +60,11 @@ bool Bootstrap::SeesTwoClusters(Output& output) {
     if (!peer.connected || peer.identity.cluster_id.empty()) continue;
     if (first == nullptr) first = &peer.identity;
     if (peer.identity.cluster_id == first->cluster_id) continue;
-    const std::string why = "it belongs to cluster " + peer.identity.cluster_id + ", and node " +
-                            std::to_string(first->node.value) + " to cluster " + first->cluster_id +
-                            "; correct the addresses, or stop the nodes of the cluster that this node must not join";
-    if (std::exchange(peer.objection, why) != why)
-      output.warnings.push_back("node " + std::to_string(id.value) + ": " + why);
+    const std::string why = std::format(
+        "it belongs to cluster {}, and node {} to cluster {}; correct the addresses, or stop the nodes of the cluster "
+        "that this node must not join",
+        peer.identity.cluster_id, first->node.value, first->cluster_id);
+    if (std::exchange(peer.objection, why) != why) output.warnings.push_back(std::format("node {}: {}", id.value, why));
     return true;
   }
   return false;
@@ -89,10 +90,10 @@ void Bootstrap::OnResponse(NodeId id, const Result<model::JoinResponse>& respons
     const std::string theirs = response->founders.empty()
                                    ? "it does not know yet who founds the cluster"
                                    : "it would found a cluster of nodes " + ListOf(response->founders);
-    const std::string why = theirs + ", this node one of nodes " + ListOf(founders) +
-                            "; make cluster.peers, or what discovery names, the same";
-    if (std::exchange(peer.objection, why) != why)
-      output.warnings.push_back("node " + std::to_string(id.value) + ": " + why);
+    const std::string why =
+        std::format("{}, this node one of nodes {}; make cluster.peers, or what discovery names, the same", theirs,
+                    ListOf(founders));
+    if (std::exchange(peer.objection, why) != why) output.warnings.push_back(std::format("node {}: {}", id.value, why));
     return;
   }
   peer.objection.clear();
@@ -130,7 +131,7 @@ model::Life Bootstrap::NewLife(uint32_t generation) const {
 std::string Bootstrap::Objections() const {
   std::string out;
   for (const auto& [id, peer] : peers_) {
-    if (!peer.objection.empty()) out += "; node " + std::to_string(id.value) + ": " + peer.objection;
+    if (!peer.objection.empty()) out += std::format("; node {}: {}", id.value, peer.objection);
   }
   return out;
 }

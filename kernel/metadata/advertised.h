@@ -2,6 +2,7 @@
 // The addresses that a broker has registered for its clients.
 #pragma once
 
+#include <format>
 #include <string>
 #include <vector>
 
@@ -17,7 +18,7 @@ inline std::vector<Endpoint> AdvertisedBy(const Broker& broker) {
 // "host:port", with IPv6 in brackets.
 inline std::string AddressOf(const Endpoint& endpoint) {
   const bool is_ipv6 = endpoint.host.contains(':');
-  return (is_ipv6 ? "[" + endpoint.host + "]" : endpoint.host) + ":" + std::to_string(endpoint.port);
+  return std::format("{}:{}", is_ipv6 ? "[" + endpoint.host + "]" : endpoint.host, endpoint.port);
 }
 
 }  // namespace chronik::metadata

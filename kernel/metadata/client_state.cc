@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/metadata/client_state.h"
 
+#include <format>
 #include <utility>
 
 #include "kernel/metadata/client_wire.h"
@@ -10,7 +11,7 @@ namespace chronik::metadata {
 namespace {
 
 Error TooMany(size_t limit, const char* what) {
-  return {ErrorCode::kPolicyViolation, "a cluster can have at most " + std::to_string(limit) + " " + what};
+  return {ErrorCode::kPolicyViolation, std::format("a cluster can have at most {} {}", limit, what)};
 }
 
 template <class Key, class Values, class Changes>

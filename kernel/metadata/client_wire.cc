@@ -3,6 +3,7 @@
 
 #include <bit>
 #include <cmath>
+#include <format>
 #include <type_traits>
 #include <utility>
 
@@ -177,7 +178,7 @@ Status CheckStorable(const ClientCommand& command) {
   TakeClientCommand(&in);
   if (in.done()) return {};
   return Error{ErrorCode::kInvalidArgument,
-               "a value is out of range, or a name has more than " + std::to_string(kMaxNameBytes) + " bytes"};
+               std::format("a value is out of range, or a name has more than {} bytes", kMaxNameBytes)};
 }
 
 }  // namespace chronik::metadata

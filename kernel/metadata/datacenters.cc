@@ -2,6 +2,7 @@
 #include "kernel/metadata/datacenters.h"
 
 #include <algorithm>
+#include <format>
 #include <functional>
 #include <map>
 #include <memory>
@@ -125,14 +126,14 @@ Error GivenUp() {
 }
 
 Status ApplyTo(ImageEditor* editor, const SetBrokerDatacenter& command) {
-  const std::string node = "node " + std::to_string(command.node.value);
+  const std::string node = std::format("node {}", command.node.value);
   const Broker* const known = editor->image().FindBroker(command.node);
   if (known == nullptr) return Error{ErrorCode::kNotFound, node + " is not registered"};
   if (command.datacenter.empty()) return Error{ErrorCode::kInvalidArgument, "a datacenter needs a name"};
   if (editor->image().stretched() && !known->datacenter.empty() && known->datacenter != command.datacenter) {
-    return Error{ErrorCode::kConfig,
-                 node + " is in datacenter '" + known->datacenter + "', not in '" + command.datacenter +
-                     "'; correct cluster.datacenters.local, or decommission the node and add it again"};
+    return Error{ErrorCode::kConfig, std::format("{} is in datacenter '{}', not in '{}'; correct "
+                                                 "cluster.datacenters.local, or decommission the node and add it again",
+                                                 node, known->datacenter, command.datacenter)};
   }
   Broker broker = *known;
   broker.datacenter = command.datacenter;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -42,9 +43,11 @@ Status CheckAclRemoval(const MetadataImage& image, const Link& link, const std::
   const std::set<std::string> moved = MovedTopics(image, link.name);
   for (const Acl& acl : removed) {
     if (!ClaimsOf(image, link.name).acls.contains(acl) || CoversAny(acl, moved)) continue;
-    return Error{ErrorCode::kPolicyViolation,
-                 "link '" + link.name + "' copies the ACL of " + acl.principal + " on '" + acl.resource.name +
-                     "'; delete it at the source first, or update the link with --no-acls"};
+    return Error{
+        ErrorCode::kPolicyViolation,
+        std::format(
+            "link '{}' copies the ACL of {} on '{}'; delete it at the source first, or update the link with --no-acls",
+            link.name, acl.principal, acl.resource.name)};
   }
   return {};
 }
@@ -101,8 +104,9 @@ Status CheckNameUnclaimed(const MetadataImage& image, const CreateTopic& command
     return Error{ErrorCode::kPolicyViolation, "topic '" + command.name + "' has been promoted"};
   for (const Link& link : ClaimingLinks(image)) {
     if (own == Owner::kLink || OwnerOfName(image, link.name, command.name) != Owner::kLink) continue;
-    return Error{ErrorCode::kPolicyViolation, "link '" + link.name + "' is about to copy topic '" + command.name +
-                                                  "'; to free the name, update the link with --exclude"};
+    return Error{ErrorCode::kPolicyViolation,
+                 std::format("link '{}' is about to copy topic '{}'; to free the name, update the link with --exclude",
+                             link.name, command.name)};
   }
   return {};
 }
@@ -124,11 +128,11 @@ Status CheckConfigsUnclaimed(const Topic& topic, const ConfigMap& after) {
   std::ranges::set_symmetric_difference(topic.configs, after, std::inserter(changed, changed.end()));
   std::erase_if(changed, [](const auto& config) { return IsClusterConfig(config.first); });
   if (changed.empty()) return {};
-  const std::string subject = changed.begin()->first + " of topic '" + topic.name + "'";
+  const std::string subject = std::format("{} of topic '{}'", changed.begin()->first, topic.name);
   return Error{ErrorCode::kPolicyViolation,
-               left_behind
-                   ? subject + " is fixed, because a failback has left the topic behind"
-                   : "link '" + link.link + "' copies " + subject + "; set it at the source, or after the promotion"};
+               left_behind ? subject + " is fixed, because a failback has left the topic behind"
+                           : std::format("link '{}' copies {}; set it at the source, or after the promotion", link.link,
+                                         subject)};
 }
 
 void ClaimDeletedName(ImageEditor& editor, const Topic& topic) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <format>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -12,7 +13,7 @@ namespace {
 
 constexpr size_t kCutsPerConfig = 500;  // within kMaxConfigValueBytes
 
-std::string CutConfig(size_t index) { return "link.cut." + std::to_string(index); }
+std::string CutConfig(size_t index) { return std::format("link.cut.{}", index); }
 
 // Removes a number and its separator from the front of `text`.
 template <class Number>
@@ -41,8 +42,8 @@ ConfigMap ConfigsOfCuts(const std::vector<Cut>& cuts) {
   ConfigMap configs;
   for (size_t i = 0; i < cuts.size(); ++i) {
     std::string& text = configs[CutConfig(i / kCutsPerConfig)];
-    text += (text.empty() ? "" : ",") + std::to_string(cuts[i].stable.value) + ":" + std::to_string(cuts[i].end.value) +
-            ":" + std::to_string(cuts[i].last_batch);
+    text +=
+        std::format("{}{}:{}:{}", text.empty() ? "" : ",", cuts[i].stable.value, cuts[i].end.value, cuts[i].last_batch);
   }
   return configs;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/metadata/long_names.h"
 
+#include <format>
 #include <string>
 #include <variant>
 
@@ -34,9 +35,10 @@ size_t LongBytesOf(std::span<const ClientCommand> commands) {
 
 Status CheckLongBytes(size_t bytes) {
   if (bytes <= kMaxBytesOfLongNames) return {};
-  return Error{ErrorCode::kPolicyViolation, "the names of over " + std::to_string(kMaxNameBytes) +
-                                                " bytes in ACLs, users and quotas would take " + std::to_string(bytes) +
-                                                " bytes, and the limit is " + std::to_string(kMaxBytesOfLongNames)};
+  return Error{
+      ErrorCode::kPolicyViolation,
+      std::format("the names of over {} bytes in ACLs, users and quotas would take {} bytes, and the limit is {}",
+                  kMaxNameBytes, bytes, kMaxBytesOfLongNames)};
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/metadata/owners.h"
 
+#include <format>
 #include <set>
 #include <utility>
 #include <variant>
@@ -11,8 +12,8 @@ namespace chronik::metadata {
 namespace {
 
 // The length keeps the fields of a key apart, whatever they contain.
-std::string KeyField(const std::string& text) { return std::to_string(text.size()) + "=" + text + ","; }
-std::string KeyNumber(auto value) { return std::to_string(static_cast<int>(value)) + ","; }
+std::string KeyField(const std::string& text) { return std::format("{}={},", text.size(), text); }
+std::string KeyNumber(auto value) { return std::format("{},", static_cast<int>(value)); }
 
 // Collects the keys of the objects that commands have touched, and that do not exist after them.
 struct OrphanFinder {
@@ -75,7 +76,7 @@ std::string OwnerKey(std::string_view kind, std::string_view name) {
   if (key.size() <= kMaxNameBytes) return key;
   size_t kept = kMaxNameBytes - kChecksumBytes;
   while (kept > kind.size() && (static_cast<uint8_t>(key[kept]) & 0xc0) == 0x80) --kept;  // JSON needs whole characters
-  return key.substr(0, kept) + "#" + std::to_string(Crc32c(AsBytes(key)));
+  return std::format("{}#{}", key.substr(0, kept), Crc32c(AsBytes(key)));
 }
 
 std::string OwnerKey(const Acl& acl) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <format>
 #include <string>
 
 #include "kernel/metadata/config_value.h"
@@ -71,7 +72,7 @@ std::string WhatDeletesSooner(const ConfigMap& before, const ConfigMap& after, c
     const int64_t kept = GuardedLimit(limit, before, defaults);
     const int64_t wanted = ConfiguredLimit(limit, after, defaults);
     if (IntegerAt(before, limit.name) != IntegerAt(after, limit.name) && KeepsLess(wanted, kept))
-      return "lowering " + std::string(limit.name) + " from " + std::to_string(kept) + " to " + std::to_string(wanted);
+      return std::format("lowering {} from {} to {}", limit.name, kept, wanted);
   }
   if (to.compact && !from.compact) return "adding compact to cleanup.policy";
   if (HasRetention(to) && !HasRetention(from)) return "adding delete to cleanup.policy";
@@ -105,8 +106,11 @@ Status CheckKeepsRecords(const Topic& topic, const SetTopicConfigs& change, cons
   after[kDeletionProtection] = topic.configs.at(kDeletionProtection);
   const std::string cause = WhatDeletesSooner(topic.configs, after, defaults);
   if (cause.empty()) return {};
-  return Error{ErrorCode::kPolicyViolation, "topic '" + topic.name + "' has deletion.protection=true, and " + cause +
-                                                " would delete its records sooner; lift the protection first"};
+  return Error{
+      ErrorCode::kPolicyViolation,
+      std::format(
+          "topic '{}' has deletion.protection=true, and {} would delete its records sooner; lift the protection first",
+          topic.name, cause)};
 }
 
 void AddGuardChanges(const Topic& topic, const TopicSettings& defaults, SetTopicConfigs& change) {

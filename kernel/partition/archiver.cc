@@ -2,6 +2,7 @@
 #include "kernel/partition/archiver.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "kernel/archive/invariants.h"
@@ -117,8 +118,8 @@ void Archiver::Probe(const archive::Chunk& chunk, const archive::BlockQuery& que
     if (block.ok()) return damaged_.erase(chunk.first) > 0 ? Wake() : void();
     if (block.error().code == ErrorCode::kNotFound) return OnChunkNotFound();
     if (block.error().code != ErrorCode::kCorrupt) return;
-    const std::string message = "the chunk from offset " + std::to_string(chunk.base_offset.value) + " up to " +
-                                std::to_string(chunk.next_offset.value) + " is damaged: " + block.error().message;
+    const std::string message = std::format("the chunk from offset {} up to {} is damaged: {}", chunk.base_offset.value,
+                                            chunk.next_offset.value, block.error().message);
     if (damaged_.try_emplace(chunk.first, Damage{chunk.nonce, query, message}).second) {
       CHRONIK_LOG(kWarn) << context_.name() << ": " << message;
       damage_timer_.Start(kProbeRetry, [this] { ProbeDamage(); });
@@ -173,17 +174,18 @@ model::ArchiveCondition Archiver::condition() const {
   } else if (other_sink_) {
     error = "not archiving: this node's sink lacks chunks that the other replicas find in theirs";
   } else if (planner_.missing_chunks() > 0) {
-    error = "the sink lacks " + std::to_string(planner_.missing_chunks()) + " of its chunks";
+    error = std::format("the sink lacks {} of its chunks", planner_.missing_chunks());
   } else if (error.empty() && !damaged_.empty()) {
     error = damaged_.begin()->second.message;
   } else if (manifest().chunks.size() >= archive::kChunksMax) {
-    error = "it has " + std::to_string(archive::kChunksMax) + " chunks, which is the limit; lower its retention";
+    error = std::format("it has {} chunks, which is the limit; lower its retention", archive::kChunksMax);
   } else if (error.empty() && !probe_error_.empty()) {
     error = "its oldest chunk cannot be read: " + probe_error_;
   } else if (error.empty() && lag > 2 * shard_.options().max_delay + kLagTolerance) {
-    error = std::string(shard_.access().uploads ? "the sink is too slow"
-                                                : "this cluster lacks the lease (see `chronikctl archive take-over`)") +
-            ": records have waited for " + std::to_string(seconds) + " s";
+    error = std::format("{}: records have waited for {} s",
+                        shard_.access().uploads ? "the sink is too slow"
+                                                : "this cluster lacks the lease (see `chronikctl archive take-over`)",
+                        seconds);
   }
   return {seconds, planner_.pending_bytes(), error.empty() ? "" : context_.name() + ": " + error};
 }

@@ -2,6 +2,7 @@
 #include "kernel/partition/chunk_scan.h"
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/base/async.h"
 
@@ -14,8 +15,8 @@ void ChunkScan::Next(uint64_t bytes, log::ReadCallback done) {
   if (bytes == 0 || chunk == chunks_.end()) return done(std::exchange(entries_, {}));
   auto add = [this, bytes, end = chunk->next_offset, done = std::move(done)](const Result<sink::Block>& block) mutable {
     if (!block.ok())
-      return done(Error{block.error().code,
-                        "the chunk before offset " + std::to_string(end.value) + ": " + block.error().message});
+      return done(
+          Error{block.error().code, std::format("the chunk before offset {}: {}", end.value, block.error().message)});
     if (!*block) return done(Error{ErrorCode::kCorrupt, "a chunk lacks entries that the manifest names"});
     for (const log::Entry& entry : **block) {
       bytes -= std::min(bytes, sizeof entry + entry.body.size());

@@ -2,6 +2,7 @@
 #include "kernel/partition/leadership_events.h"
 
 #include <algorithm>
+#include <format>
 #include <string>
 #include <utility>
 
@@ -20,13 +21,12 @@ void LeadershipEvents::OnElected(std::optional<Duration> without_leader) {
   in_sync_ = in_sync_peak_ = 0;
   cause_until_ = Instant::min();
   if (first) return;  // a creation or a start
-  std::string text = "leads in term " + std::to_string(led_.value);
+  std::string text = std::format("leads in term {}", led_.value);
   if (const NodeId previous = std::exchange(previous_, NodeId(0)); previous != NodeId(0)) {
-    text += " after node " + std::to_string(previous.value);
+    text += std::format(" after node {}", previous.value);
     if (!context_.replica.IsLive(previous)) text += ", which does not answer";
   }
-  if (without_leader)
-    text += "; the election took " + std::to_string(*without_leader / std::chrono::milliseconds(1)) + " ms";
+  if (without_leader) text += std::format("; the election took {} ms", *without_leader / std::chrono::milliseconds(1));
   RecordEvent({{"partition", "elected"}, context_.name(), std::move(text)});
 }
 
@@ -37,7 +37,7 @@ void LeadershipEvents::OnLost(Term term) {
   if (context_.executor.Now() < cause_until_) cause = cause_;
   RecordEvent({{"partition", "stepped_down"},
                context_.name(),
-               "stopped leading in term " + std::to_string(led_.value) + ": " + cause});
+               std::format("stopped leading in term {}: {}", led_.value, cause)});
 }
 
 // The ISR of a new leader grows as its followers answer, which is no event.
@@ -47,7 +47,7 @@ void LeadershipEvents::OnInSync(const std::set<NodeId>& nodes) {
   if (in_sync_ == before || in_sync_ > peak) return;
   const bool shrank = in_sync_ < before;
   std::string text = shrank ? "a replica lags, is down or has moved; in sync:" : "a replica caught up; in sync:";
-  for (const NodeId node : nodes) text += " " + std::to_string(node.value);
+  for (const NodeId node : nodes) text += std::format(" {}", node.value);
   RecordEvent({{"partition", shrank ? "isr_shrank" : "isr_grew"}, context_.name(), std::move(text)});
 }
 

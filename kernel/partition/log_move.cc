@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/partition/log_move.h"
 
+#include <format>
+
 #include "kernel/base/mutation.h"
 #include "kernel/partition/write_pause.h"
 
@@ -121,7 +123,7 @@ void LogMove::Write(std::vector<log::Entry> entries, Step next) {
   for (const log::Entry& entry : entries) {
     if (entry.body.size() > order_->to.log().caps().max_entry_bytes)
       return End(Error{ErrorCode::kRecordTooLarge,
-                       "the target does not take a batch of " + std::to_string(entry.body.size()) + " bytes"});
+                       std::format("the target does not take a batch of {} bytes", entry.body.size())});
     read_bytes_ += entry.body.size();
     order_->copied_bytes += entry.body.size();
   }

@@ -2,6 +2,7 @@
 #include "kernel/partition/log_start.h"
 
 #include <cstdint>
+#include <format>
 #include <string>
 
 #include "kernel/base/endian.h"
@@ -24,7 +25,7 @@ Bytes EncodeLogStart(Offset offset) {
 Result<Offset> DecodeLogStart(ByteView body) {
   if (body.empty()) return Error{ErrorCode::kCorrupt, "an empty log start"};
   if (body[0] != kVersion)
-    return Error{ErrorCode::kUnsupportedVersion, "log start of version " + std::to_string(body[0])};
+    return Error{ErrorCode::kUnsupportedVersion, std::format("log start of version {}", body[0])};
   if (body.size() != kLogStartBytes) return Error{ErrorCode::kCorrupt, "a log start of the wrong size"};
   const Offset offset(LoadLittle<int64_t>(body.data() + 1));
   if (offset < Offset(0)) return Error{ErrorCode::kCorrupt, "a negative log start"};

@@ -2,6 +2,7 @@
 #include "kernel/partition/partition_archive.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "kernel/archive/horizon.h"
@@ -251,7 +252,7 @@ void PartitionArchive::ReadArchived(ByteView location, LogIndex from, Callback<R
   WireReader in(location);
   const archive::Chunk chunk = archive::TakeChunk(in);
   if (!in.done() || from < chunk.first || from > chunk.last)
-    return done(Error{ErrorCode::kCorrupt, "the leader names no chunk with entry " + std::to_string(from.value)});
+    return done(Error{ErrorCode::kCorrupt, std::format("the leader names no chunk with entry {}", from.value)});
   auto take = [this, from, done = std::move(done)](const Result<Block>& block) mutable {
     if (!block.ok() && enabled() && !closed_) shard_->client().monitor().bootstrap_fallbacks.Increment();
     if (!block.ok()) return done(block.error());

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <format>
 #include <memory>
 #include <optional>
 #include <string>
@@ -19,7 +20,7 @@
 namespace chronik::partition {
 
 struct PartitionContext {
-  std::string name() const { return topic + "-" + std::to_string(ref.partition.value); }
+  std::string name() const { return std::format("{}-{}", topic, ref.partition.value); }
   Offset log_start_offset() const { return state.FirstReadable(replica.first_offset()); }
   // Where the oldest open transaction begins, even if DeleteRecords has taken that; else the high watermark.
   Offset first_undecided_offset() const {

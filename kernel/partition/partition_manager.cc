@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/partition/partition_manager.h"
 
+#include <format>
 #include <utility>
 
 #include "kernel/base/activity.h"
@@ -214,9 +215,10 @@ std::optional<model::Finding> PartitionManager::FindHangingTransaction() {
     if (hangs && context.replica.is_ready() && (first == nullptr || group < first->ref.group)) first = &context;
   }
   if (first == nullptr) return std::nullopt;
-  return health::Found("hanging_transaction", "partition " + first->name() + ": the transaction at offset " +
-                                                  std::to_string(first->last_stable_offset().value) +
-                                                  " has been open for longer than transactions.max_timeout");
+  return health::Found(
+      "hanging_transaction",
+      std::format("partition {}: the transaction at offset {} has been open for longer than transactions.max_timeout",
+                  first->name(), first->last_stable_offset().value));
 }
 
 PartitionManager::Condition PartitionManager::Inspect() {
@@ -354,7 +356,7 @@ void PartitionManager::StartReplica(GroupId group, Slot& slot) {
 // Anything but corruption may pass, such as a full disk or too many open files.
 void PartitionManager::OnFailed(GroupId group, const Error& error) {
   const model::LocalReplica& assignment = *slots_.at(group).assignment;
-  const std::string name = "partition " + assignment.topic + "-" + std::to_string(assignment.ref.partition.value);
+  const std::string name = std::format("partition {}-{}", assignment.topic, assignment.ref.partition.value);
   CHRONIK_LOG(kError) << name << " cannot be opened: " << error;
   slots_.at(group).corrupt = error.code == ErrorCode::kCorrupt;
   if (error.code == ErrorCode::kNotFound) {  // its store is offline; OnStoreState tries again

@@ -2,6 +2,7 @@
 #include "kernel/partition/partition_reader.h"
 
 #include <algorithm>
+#include <format>
 #include <span>
 #include <string>
 #include <utility>
@@ -59,9 +60,9 @@ Status PartitionReader::CheckEpoch(int32_t current_leader_epoch) const {
   if (current_leader_epoch < 0) return {};
   const auto term = static_cast<int32_t>(replica_.soft_state().term.value);
   if (current_leader_epoch < term)
-    return Error{ErrorCode::kFencedLeaderEpoch, "the leader epoch is " + std::to_string(term)};
+    return Error{ErrorCode::kFencedLeaderEpoch, std::format("the leader epoch is {}", term)};
   if (current_leader_epoch > term)
-    return Error{ErrorCode::kUnknownLeaderEpoch, "the leader epoch is " + std::to_string(term)};
+    return Error{ErrorCode::kUnknownLeaderEpoch, std::format("the leader epoch is {}", term)};
   return {};
 }
 
@@ -119,9 +120,9 @@ int32_t PartitionReader::EpochAt(Offset offset) const {
 }
 
 Error PartitionReader::OutOfRange(Offset offset) const {
-  return {ErrorCode::kOffsetOutOfRange, "offset " + std::to_string(offset.value) + " is outside of [" +
-                                            std::to_string(context_.log_start_offset().value) + ", " +
-                                            std::to_string(replica_.log_end_offset().value) + "]"};
+  return {ErrorCode::kOffsetOutOfRange,
+          std::format("offset {} is outside of [{}, {}]", offset.value, context_.log_start_offset().value,
+                      replica_.log_end_offset().value)};
 }
 
 bool PartitionReader::Fetch(model::FetchItem item, replica::DataLimit limit, model::FetchOutcome& out) {
@@ -141,7 +142,7 @@ bool PartitionReader::Fetch(model::FetchItem item, replica::DataLimit limit, mod
       if (end.epoch < 0) {
         // A follower may not have heard of that epoch yet.
         out.error = Error{replica_.is_ready() ? ErrorCode::kOffsetOutOfRange : ErrorCode::kUnknownLeaderEpoch,
-                          "the log has no leader epoch " + std::to_string(item.last_fetched_epoch)};
+                          std::format("the log has no leader epoch {}", item.last_fetched_epoch)};
       } else {
         out.diverging = end;
       }
@@ -285,8 +286,7 @@ void PartitionReader::ListOffset(const model::ListOffsetItem& item, Callback<mod
                                                                               : model::ListOffsetOutcome{});
   }
   if (item.timestamp < 0 && item.timestamp != model::kMaxTimestamp) {
-    out.error =
-        Error{ErrorCode::kUnsupportedVersion, "timestamp " + std::to_string(item.timestamp) + " has no meaning here"};
+    out.error = Error{ErrorCode::kUnsupportedVersion, std::format("timestamp {} has no meaning here", item.timestamp)};
     return done(std::move(out));
   }
   std::make_shared<TimestampSearch>(context_, *this, archive_, item, std::move(done))->Start();

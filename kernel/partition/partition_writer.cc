@@ -2,6 +2,7 @@
 #include "kernel/partition/partition_writer.h"
 
 #include <algorithm>
+#include <format>
 #include <string>
 #include <vector>
 
@@ -168,9 +169,9 @@ Status PartitionWriter::CheckWritable(const ClientBatch& batch) {
   // An awaited follower counts here only: the response still waits for enough copies.
   const auto in_sync = static_cast<int32_t>(replicas_.presumed_in_sync());
   if (batch.acks != model::Acks::kAll || in_sync >= context_.settings.min_insync_replicas) return {};
-  return Error{ErrorCode::kNotEnoughReplicas, std::to_string(in_sync) + " replicas are in sync, " +
-                                                  std::to_string(context_.settings.min_insync_replicas) +
-                                                  " are demanded (min.insync.replicas)"};
+  return Error{ErrorCode::kNotEnoughReplicas,
+               std::format("{} replicas are in sync, {} are demanded (min.insync.replicas)", in_sync,
+                           context_.settings.min_insync_replicas)};
 }
 
 // The topic's limits, its validator or the time may have changed since the first copy was stored. A refusal would tell
@@ -218,8 +219,8 @@ bool PartitionWriter::AnswerKnown(const records::BatchInfo& info, model::Acks ac
   if (gap != SequenceGap::kNone) {
     const bool may_close = gap == SequenceGap::kMayClose;
     check = Error{may_close ? ErrorCode::kNotLeader : ErrorCode::kOutOfOrderSequence,
-                  "producer " + std::to_string(info.producer_id.value) + " sent sequence " +
-                      std::to_string(info.base_sequence) + " after one that was refused"};
+                  std::format("producer {} sent sequence {} after one that was refused", info.producer_id.value,
+                              info.base_sequence)};
     if (may_close) {
       done(Refusal(check.error()));
       return true;
@@ -309,10 +310,9 @@ bool PartitionWriter::MayBegin(const records::BatchInfo& info, const model::Prod
                                Callback<model::ProduceOutcome>& done) {
   if (producers().Knows(info.producer_id) || !transaction.add || info.base_sequence == 0) return true;
   if (RefusedBefore(info) != SequenceGap::kNone) return true;
-  RefuseSequence(
-      {ErrorCode::kOutOfOrderSequence, "producer " + std::to_string(info.producer_id.value) +
-                                           " begins a transaction with sequence " + std::to_string(info.base_sequence)},
-      std::move(done));
+  RefuseSequence({ErrorCode::kOutOfOrderSequence, std::format("producer {} begins a transaction with sequence {}",
+                                                              info.producer_id.value, info.base_sequence)},
+                 std::move(done));
   return false;
 }
 
@@ -338,9 +338,8 @@ void PartitionWriter::AppendForProducer(Bytes batch, Callback<model::ProduceOutc
   const auto view = records::BatchView::Parse(batch);
   CHRONIK_CHECK(view.ok() && view->is_transactional() && !view->is_control()) << "no batch of a transaction";
   if (batch.size() > static_cast<size_t>(context_.settings.max_message_bytes))
-    return done(Refusal({ErrorCode::kRecordTooLarge, "a batch of " + std::to_string(batch.size()) +
-                                                         " bytes, max.message.bytes is " +
-                                                         std::to_string(context_.settings.max_message_bytes)}));
+    return done(Refusal({ErrorCode::kRecordTooLarge, std::format("a batch of {} bytes, max.message.bytes is {}",
+                                                                 batch.size(), context_.settings.max_message_bytes)}));
   records::BatchInfo info;
   info.bytes = batch.size();
   info.record_count = view->record_count();

@@ -2,6 +2,7 @@
 #include "kernel/partition/replica_set.h"
 
 #include <algorithm>
+#include <format>
 #include <set>
 #include <string>
 #include <utility>
@@ -28,7 +29,7 @@ Error ReplicaSet::WhyNotServing() const {
     return Error{ErrorCode::kOffsetNotAvailable, "the new leader has not committed an entry of its term yet"};
   return Error{ErrorCode::kNotLeader, state.leader == ReplicaId{}
                                           ? "an election is under way"
-                                          : "this broker follows " + std::to_string(state.leader.node().value)};
+                                          : std::format("this broker follows {}", state.leader.node().value)};
 }
 
 void ReplicaSet::SetMembers(const model::LocalReplica& assignment) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <memory>
 #include <optional>
 #include <string>
@@ -40,14 +41,13 @@ void Retention::Delete(Offset before, bool spares_open, Callback<model::DeleteRe
   const Offset end = replica_.high_watermark();
   if (before == model::kAllRecords) before = end;
   if (before < Offset(0) || before > end) {
-    return done({Error{ErrorCode::kOffsetOutOfRange, "offset " + std::to_string(before.value) +
-                                                         " is not between 0 and the high watermark " +
-                                                         std::to_string(end.value)},
+    return done({Error{ErrorCode::kOffsetOutOfRange,
+                       std::format("offset {} is not between 0 and the high watermark {}", before.value, end.value)},
                  Offset(-1)});
   }
   std::optional<Error> incomplete;
   if (const Offset stable = context_.last_stable_offset(); spares_open && stable < before) {
-    incomplete = Error{ErrorCode::kTimedOut, "a transaction is open at offset " + std::to_string(stable.value)};
+    incomplete = Error{ErrorCode::kTimedOut, std::format("a transaction is open at offset {}", stable.value)};
     before = stable;
   }
   if (before <= context_.log_start_offset()) return done({incomplete, context_.log_start_offset()});
@@ -64,7 +64,7 @@ void Retention::Close() { local_retention_timer_.Cancel(); }
 void Retention::MoveLogStart(Offset to, log::DoneCallback done) {
   if (to > replica_.high_watermark()) {
     return done(Error{ErrorCode::kOffsetOutOfRange,
-                      "the log cannot start at offset " + std::to_string(to.value) + ", which is not committed"});
+                      std::format("the log cannot start at offset {}, which is not committed", to.value)});
   }
   replica::Proposal proposal;
   proposal.kind = raft::EntryKind::kLogStart;

@@ -2,6 +2,7 @@
 #include "kernel/planner/datacenter_rule.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "kernel/base/printable.h"
@@ -85,12 +86,12 @@ CountByDatacenter DatacenterRule::Conform(CountByDatacenter counts, const std::s
 Status DatacenterRule::Check(const std::vector<NodeId>& replicas, const std::string& home) const {
   const auto refuse = [](std::string why) { return Error{ErrorCode::kInvalidReplicaAssignment, std::move(why)}; };
   for (const NodeId node : replicas) {
-    if (image_.DatacenterOf(node).empty())
-      return refuse("broker " + std::to_string(node.value) + " is in no datacenter");
+    if (image_.DatacenterOf(node).empty()) return refuse(std::format("broker {} is in no datacenter", node.value));
   }
   if (image_.DatacenterOf(replicas.front()) != home || image_.IsGivenUp(replicas.front())) {
-    return refuse("the first replica, broker " + std::to_string(replicas.front().value) +
-                  ", is not a working broker of the topic's home, datacenter '" + home + "' (home.datacenter)");
+    return refuse(std::format(
+        "the first replica, broker {}, is not a working broker of the topic's home, datacenter '{}' (home.datacenter)",
+        replicas.front().value, home));
   }
   return metadata::CheckSpread(image_, replicas);
 }
@@ -100,7 +101,8 @@ Status CheckHome(const metadata::MetadataImage& image, const metadata::ConfigMap
   const std::string_view home = named != configs.end() ? metadata::TrimConfigValue(named->second) : "";
   if (home.empty()) return {};
   const auto refuse = [&](const char* why) {
-    return Error{ErrorCode::kInvalidConfig, "invalid value '" + Printable(home) + "' for home.datacenter: " + why};
+    return Error{ErrorCode::kInvalidConfig,
+                 std::format("invalid value '{}' for home.datacenter: {}", Printable(home), why)};
   };
   if (!image.stretched()) return refuse("the cluster does not span datacenters");
   if (!metadata::HasUsableBroker(image, home)) return refuse("the cluster has no broker there");

@@ -2,6 +2,7 @@
 #include "kernel/planner/partition_limits.h"
 
 #include <algorithm>
+#include <format>
 #include <string>
 
 namespace chronik::planner {
@@ -20,9 +21,9 @@ uint64_t ReplicasOn(const metadata::MetadataImage& image, NodeId node) {
 
 Status CheckPartitionsOfRequest(int64_t partitions) {
   if (partitions <= kPartitionsPerRequestMax) return {};
-  return Error{ErrorCode::kPolicyViolation, "the request asks for " + std::to_string(partitions) +
-                                                " new partitions; one request may create at most " +
-                                                std::to_string(kPartitionsPerRequestMax)};
+  return Error{ErrorCode::kPolicyViolation,
+               std::format("the request asks for {} new partitions; one request may create at most {}", partitions,
+                           kPartitionsPerRequestMax)};
 }
 
 Status ReplicaLimit::Check(const metadata::MetadataImage& image, Partitions added) const {
@@ -36,9 +37,9 @@ Status ReplicaLimit::Check(const metadata::MetadataImage& image, Partitions adde
     replicas += ReplicasOn(image, node);
     if (replicas <= per_node_) continue;
     return Error{ErrorCode::kPolicyViolation,
-                 "node " + std::to_string(node.value) + " would hold " + std::to_string(replicas) +
-                     " partitions, and the limit is " + std::to_string(per_node_) +
-                     "; raise broker.memory_budget or broker.max_partitions, or add nodes"};
+                 std::format("node {} would hold {} partitions, and the limit is {}; raise broker.memory_budget or "
+                             "broker.max_partitions, or add nodes",
+                             node.value, replicas, per_node_)};
   }
   return {};
 }

@@ -2,6 +2,7 @@
 #include "kernel/planner/recovery.h"
 
 #include <algorithm>
+#include <format>
 #include <iterator>
 
 #include "kernel/raft/floor.h"
@@ -22,8 +23,8 @@ Status CheckOthers(const RecoveryRequest& request, const Survivor& survivor) {
     return Error{ErrorCode::kOverloaded, request.not_compared + ". Ask again; if it is beyond repair, stop it first"};
   if (raft::IsUpToDate(survivor.last, request.best_other.last)) return {};
   return Error{ErrorCode::kEligibleLeadersNotAvailable,
-               "node " + std::to_string(request.best_other.node.value) +
-                   " has more of it than this one. Recover it there, or stop that node"};
+               std::format("node {} has more of it than this one. Recover it there, or stop that node",
+                           request.best_other.node.value)};
 }
 
 }  // namespace
@@ -40,9 +41,9 @@ Status CheckRecovery(const RecoveryRequest& request, const Survivor& survivor) {
       request.learner_may_recover ? raft::Members(survivor.configuration) : raft::Voters(survivor.configuration);
   std::vector<ReplicaId> left;
   std::copy_if(members.begin(), members.end(), std::back_inserter(left), is_present);
-  const std::string who =
-      members.empty() ? "this node's replica does not know the group's members"
-                      : "it has replicas on nodes " + NodesOf(members) + "; left with their data: " + NodesOf(left);
+  const std::string who = members.empty() ? "this node's replica does not know the group's members"
+                                          : std::format("it has replicas on nodes {}; left with their data: {}",
+                                                        NodesOf(members), NodesOf(left));
   if (raft::QuorumHolds(survivor.configuration, is_present)) {
     return Error{
         ErrorCode::kElectionNotNeeded,
@@ -59,14 +60,13 @@ Status CheckRecovery(const RecoveryRequest& request, const Survivor& survivor) {
   const Status best = CheckOthers(request, survivor);
   const std::string objection = best.ok() ? "" : ". But " + best.error().message;
   // `chronikctl recover` reads the figures from this text, also from brokers of earlier releases.
-  return Error{ErrorCode::kInvalidArgument,
-               who + ". The replica on this node would go on alone" +
-                   (survivor.from_archive ? " from its archive" : "") + ", with entries up to " +
-                   std::to_string(survivor.last.index.value) + " of term " + std::to_string(survivor.last.term.value) +
-                   " and offsets below " + std::to_string(survivor.log_end_offset.value) +
-                   "; what only the others have is lost for good, acknowledged or not. If several are left, recover "
-                   "the one that has most, and no other. To do it, say accept_loss (--accept-loss)" +
-                   objection};
+  return Error{
+      ErrorCode::kInvalidArgument,
+      std::format("{}. The replica on this node would go on alone{}, with entries up to {} of term {} and offsets "
+                  "below {}; what only the others have is lost for good, acknowledged or not. If several are left, "
+                  "recover the one that has most, and no other. To do it, say accept_loss (--accept-loss){}",
+                  who, survivor.from_archive ? " from its archive" : "", survivor.last.index.value,
+                  survivor.last.term.value, survivor.log_end_offset.value, objection)};
 }
 
 // The other replicas must be stopped because an empty replica cannot tell whether they have data.
@@ -75,13 +75,14 @@ std::string HowToRestartEmpty(const metadata::Partition& partition, const Recove
   std::erase_if(others, [&request](ReplicaId replica) { return replica.node() == request.self; });
   std::string steps;
   if (partition.replicas != std::vector{request.self})
-    steps = "assign it to node " + std::to_string(request.self.value) + " alone (AlterPartitionReassignments)";
+    steps = std::format("assign it to node {} alone (AlterPartitionReassignments)", request.self.value);
   if (!others.empty()) steps += (steps.empty() ? "" : ", ") + ("stop its other nodes: " + NodesOf(others));
   if (steps.empty()) return {};
   const std::string check = others.empty() ? "" : ". Nodes " + NodesOf(others) + " may have its data: ask them first";
-  return check +
-         ". If no node has its data any more, it can begin anew here, which deletes the other replicas: " + steps +
-         ", then recover it";
+  return std::format(
+      "{}. If no node has its data any more, it can begin anew here, which deletes the other replicas: {}, then "
+      "recover it",
+      check, steps);
 }
 
 }  // namespace chronik::planner

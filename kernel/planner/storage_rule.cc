@@ -2,6 +2,7 @@
 #include "kernel/planner/storage_rule.h"
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/metadata/storage_class.h"
 
@@ -26,8 +27,7 @@ const metadata::StorageClass* StorageRule::ClassAt(NodeId node) const {
 Status StorageRule::Check(NodeId node) const {
   if (is_default() || image_.FindBroker(node) == nullptr) return {};
   const auto refuse = [&](const std::string& why) {
-    return Error{ErrorCode::kInvalidConfig,
-                 "storage.class '" + name_ + "': broker " + std::to_string(node.value) + " " + why};
+    return Error{ErrorCode::kInvalidConfig, std::format("storage.class '{}': broker {} {}", name_, node.value, why)};
   };
   const metadata::StorageClass* const offered = ClassAt(node);
   if (offered == nullptr) {
@@ -38,8 +38,8 @@ Status StorageRule::Check(NodeId node) const {
   const metadata::TopicSettings settings = metadata::SettingsOf(configs_, {.max_message_bytes = 0});
   if (settings.compact && !offered->compacts) return refuse("cannot compact in that class, as cleanup.policy demands");
   if (std::cmp_less_equal(settings.max_message_bytes, offered->entry_bytes_max)) return {};
-  return refuse("takes batches of up to " + std::to_string(offered->entry_bytes_max) +
-                " bytes in that class, and max.message.bytes is " + std::to_string(settings.max_message_bytes));
+  return refuse(std::format("takes batches of up to {} bytes in that class, and max.message.bytes is {}",
+                            offered->entry_bytes_max, settings.max_message_bytes));
 }
 
 Status StorageRule::Check(const std::vector<NodeId>& nodes) const {

@@ -6,6 +6,7 @@
 #include <zstd.h>
 
 #include <algorithm>
+#include <format>
 #include <limits>
 #include <string>
 
@@ -121,11 +122,11 @@ Result<std::unique_ptr<Decoder>> Decoder::Open(Codec codec, ByteView compressed,
     case Codec::kZstd: return StartDecoder<ZstdDecoder>(codec, compressed);
     case Codec::kNone: break;
   }
-  return Error{ErrorCode::kUnsupportedCompression, "compression codec " + std::to_string(static_cast<int>(codec))};
+  return Error{ErrorCode::kUnsupportedCompression, std::format("compression codec {}", static_cast<int>(codec))};
 }
 
 Error TooLargeOnceDecompressed(size_t max_bytes) {
-  return Error{ErrorCode::kRecordTooLarge, "more than " + std::to_string(max_bytes) + " bytes once decompressed"};
+  return Error{ErrorCode::kRecordTooLarge, std::format("more than {} bytes once decompressed", max_bytes)};
 }
 
 }  // namespace chronik::records

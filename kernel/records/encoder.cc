@@ -6,6 +6,7 @@
 #include <zstd.h>
 
 #include <algorithm>
+#include <format>
 #include <memory>
 #include <string>
 #include <utility>
@@ -135,8 +136,8 @@ Status Encoder::Flush(bool last) {
   }
   plain_.clear();
   if (out_.size() <= max_bytes_) return {};
-  return Error{ErrorCode::kRecordTooLarge, "a record batch of more than " + std::to_string(max_bytes_) +
-                                               " bytes with the codec " + std::string(CodecName(codec_))};
+  return Error{ErrorCode::kRecordTooLarge,
+               std::format("a record batch of more than {} bytes with the codec {}", max_bytes_, CodecName(codec_))};
 }
 
 }  // namespace chronik::records

@@ -2,6 +2,7 @@
 #include "kernel/records/record_scanner.h"
 
 #include <algorithm>
+#include <format>
 #include <string>
 
 #include "kernel/records/varint.h"
@@ -40,9 +41,9 @@ Result<bool> RecordScanner::Next() {
   body_left_ = static_cast<size_t>(length);
   met_large_record_ = body_left_ > limits_.record_bytes;
   if (met_large_record_) {
-    return Error{ErrorCode::kRecordTooLarge, "a record of " + std::to_string(length) +
-                                                 " bytes once decompressed, max.decompressed.message.bytes is " +
-                                                 std::to_string(limits_.record_bytes)};
+    return Error{ErrorCode::kRecordTooLarge,
+                 std::format("a record of {} bytes once decompressed, max.decompressed.message.bytes is {}", length,
+                             limits_.record_bytes)};
   }
   abridged_ = body_left_ > limits_.held_bytes;
   lacks_key_ = false;

@@ -2,6 +2,7 @@
 #include "kernel/replica/snapshot_transfer.h"
 
 #include <algorithm>
+#include <format>
 #include <string>
 
 #include "kernel/base/log.h"
@@ -48,8 +49,7 @@ std::optional<Checkpoint> SnapshotTransfer::OnChunk(ReplicaId from, const Snapsh
   };
   if (chunk.bytes.size() != chunk.chunk.bytes) return std::nullopt;
   if (chunk.chunk.total > options_.snapshot_max_bytes)
-    return reject("has " + std::to_string(chunk.chunk.total) + " bytes; this node takes " +
-                  std::to_string(options_.snapshot_max_bytes));
+    return reject(std::format("has {} bytes; this node takes {}", chunk.chunk.total, options_.snapshot_max_bytes));
   const Action action = pull_.OnChunk(from, chunk.chunk);
   if (action != Action::kWrite && action != Action::kComplete) return std::nullopt;
   pulled_.insert(pulled_.end(), chunk.bytes.data(), chunk.bytes.data() + chunk.bytes.size());

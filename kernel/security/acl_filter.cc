@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/security/acl_filter.h"
 
+#include <format>
 #include <utility>
 
 #include "kernel/metadata/long_names.h"
@@ -19,13 +20,12 @@ Status CheckPart(Enum value, Enum lowest, const char* what) {
   if (value >= lowest && !NameOf(value).empty()) return {};
   const std::string shown =
       NameOf(value).empty() ? std::to_string(static_cast<int>(value)) : std::string(NameOf(value));
-  return InvalidAcl(std::string("the ") + what + " cannot be " + shown);
+  return InvalidAcl(std::format("the {} cannot be {}", what, shown));
 }
 
 Status CheckLength(std::string_view text, const char* what, size_t most = metadata::kMaxLongNameBytes) {
   if (!text.empty() && text.size() <= most) return {};
-  return InvalidAcl(std::string(what) + " has 1 to " + std::to_string(most) + " bytes, not " +
-                    std::to_string(text.size()));
+  return InvalidAcl(std::format("{} has 1 to {} bytes, not {}", what, most, text.size()));
 }
 
 template <class Enum>
@@ -47,8 +47,7 @@ bool Matches(const AclFilter& filter, const metadata::Acl& acl) {
 Status CheckPrincipal(std::string_view principal) {
   CHRONIK_RETURN_IF_ERROR(CheckLength(principal, "a principal"));
   if (principal.contains(':')) return {};
-  return InvalidAcl("the principal '" + std::string(principal) +
-                    "' lacks its type: write User:" + std::string(principal));
+  return InvalidAcl(std::format("the principal '{}' lacks its type: write User:{}", principal, principal));
 }
 
 Status CheckAcl(const metadata::Acl& acl) {

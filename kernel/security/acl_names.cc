@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cctype>
+#include <format>
 
 namespace chronik::security {
 namespace {
@@ -50,7 +51,7 @@ Result<Enum> ParseName(std::string_view name) {
     if (LettersOf(names[i]) == LettersOf(name)) return static_cast<Enum>(i + 1);
     known += (i == 0 ? "" : ", ") + std::string(names[i]);
   }
-  return Error{ErrorCode::kInvalidArgument, "'" + std::string(name) + "' is not one of " + known};
+  return Error{ErrorCode::kInvalidArgument, std::format("'{}' is not one of {}", name, known)};
 }
 
 template std::string_view NameOf(ResourceType);
@@ -64,8 +65,8 @@ template Result<AclPermission> ParseName(std::string_view);
 
 std::string Describe(const metadata::Acl& acl) {
   const auto word = [](auto value) { return std::string(NameOf(value)) + ' '; };
-  return word(acl.grant.permission) + acl.principal + " from " + acl.grant.host + " to " + word(acl.grant.operation) +
-         word(acl.resource.pattern) + word(acl.resource.type) + "'" + acl.resource.name + "'";
+  return std::format("{}{} from {} to {}{}{}'{}'", word(acl.grant.permission), acl.principal, acl.grant.host,
+                     word(acl.grant.operation), word(acl.resource.pattern), word(acl.resource.type), acl.resource.name);
 }
 
 }  // namespace chronik::security

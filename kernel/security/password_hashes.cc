@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/security/password_hashes.h"
 
+#include <format>
 #include <sstream>
 #include <utility>
 
@@ -10,9 +11,8 @@
 namespace chronik::security {
 
 std::string FormatHash(metadata::ScramMechanism mechanism, const metadata::ScramCredential& credential) {
-  return std::string(ScramName(mechanism)) + " " + std::to_string(credential.iterations) + " " +
-         EncodeBase64(credential.salt) + " " + EncodeBase64(credential.stored_key) + " " +
-         EncodeBase64(credential.server_key);
+  return std::format("{} {} {} {} {}", ScramName(mechanism), credential.iterations, EncodeBase64(credential.salt),
+                     EncodeBase64(credential.stored_key), EncodeBase64(credential.server_key));
 }
 
 bool AddHash(const std::string& text, metadata::ChangeUser& user) {

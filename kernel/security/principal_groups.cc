@@ -2,6 +2,7 @@
 #include "kernel/security/principal_groups.h"
 
 #include <algorithm>
+#include <format>
 #include <functional>
 #include <utility>
 
@@ -14,14 +15,13 @@ Result<PrincipalGroups> PrincipalGroups::Of(std::vector<std::string> principals)
   std::ranges::sort(principals);
   principals.erase(std::unique(principals.begin(), principals.end()), principals.end());
   if (principals.size() > kCountMax) {
-    return Refusal("the client has " + std::to_string(principals.size()) + " groups, and the limit is " +
-                   std::to_string(kCountMax));
+    return Refusal(std::format("the client has {} groups, and the limit is {}", principals.size(), kCountMax));
   }
   size_t bytes = 0;
   for (const std::string& principal : principals) {
     if (principal.size() > metadata::kMaxNameBytes) {
-      return Refusal("a group of the client has " + std::to_string(principal.size()) + " bytes, and the limit is " +
-                     std::to_string(metadata::kMaxNameBytes));
+      return Refusal(std::format("a group of the client has {} bytes, and the limit is {}", principal.size(),
+                                 metadata::kMaxNameBytes));
     }
     if (principal == kGroupPrefix) return Refusal("a group of the client has an empty name");
     if (!principal.starts_with(kGroupPrefix))
@@ -29,8 +29,7 @@ Result<PrincipalGroups> PrincipalGroups::Of(std::vector<std::string> principals)
     bytes += principal.size();
   }
   if (bytes > kBytesMax) {
-    return Refusal("the client's groups have " + std::to_string(bytes) + " bytes, and the limit is " +
-                   std::to_string(kBytesMax));
+    return Refusal(std::format("the client's groups have {} bytes, and the limit is {}", bytes, kBytesMax));
   }
   PrincipalGroups groups;
   principals.shrink_to_fit();

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <format>
 #include <memory>
 #include <utility>
 
@@ -71,7 +72,7 @@ Result<PrincipalMapper::Rule> PrincipalMapper::TakeRule(std::string_view& text) 
   Rule rule;
   rule.pattern = std::make_shared<const RE2>("^(?:" + *pattern + ")$", RE2::Quiet);
   if (const RE2 alone(*pattern, RE2::Quiet); !alone.ok() || !rule.pattern->ok())
-    return Error{ErrorCode::kConfig, "the pattern '" + *pattern + "' is invalid: " + alone.error()};
+    return Error{ErrorCode::kConfig, std::format("the pattern '{}' is invalid: {}", *pattern, alone.error())};
   rule.rewrite = RewriteOf(*replacement, rule.pattern->NumberOfCapturingGroups());
   rule.letter_case = TakePrefix(text, "L") ? 'L' : TakePrefix(text, "U") ? 'U' : '\0';
   return rule;

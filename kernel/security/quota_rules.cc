@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <format>
 #include <sstream>
 #include <utility>
 
@@ -36,8 +37,8 @@ Result<QuotaKind> QuotaKindOf(const metadata::QuotaEntity& entity, std::string_v
   const auto* const found = std::ranges::find(kQuotaKeys, key);
   const auto kind = static_cast<QuotaKind>(found - kQuotaKeys.begin());
   if (found != kQuotaKeys.end() && (kind == QuotaKind::kConnections) != entity.ip.absent()) return kind;
-  return Error{ErrorCode::kInvalidArgument, std::string(entity.ip.absent() ? "a user or client id" : "an IP address") +
-                                                " has no quota '" + std::string(key) + "'"};
+  return Error{ErrorCode::kInvalidArgument,
+               std::format("{} has no quota '{}'", entity.ip.absent() ? "a user or client id" : "an IP address", key)};
 }
 
 Status CheckQuotaRate(QuotaKind kind, double rate) {
@@ -56,7 +57,7 @@ ClientQuotas QuotasOfClient(const metadata::ClientState& state, std::string_view
     for (const QuotaName& client : MatchesOf(client_id)) {
       const auto* const rates = state.quotas.Find(metadata::QuotaEntity{user, client});
       if (rates == nullptr) continue;
-      std::string owner = user.absent() ? "-" : std::to_string(name.size()) + ':' + std::string(name);
+      std::string owner = user.absent() ? "-" : std::format("{}:{}", name.size(), name);
       if (!client.absent()) owner.append("/").append(client_id.substr(0, kBucketClientIdBytes));
       for (const auto& [kind, rate] : *rates) {
         const auto index = static_cast<size_t>(kind);

@@ -2,6 +2,7 @@
 #include "kernel/security/scram.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "kernel/security/crypto.h"
@@ -75,8 +76,8 @@ Result<std::string> ScramServer::Challenge(std::string_view message, const metad
   credential_ = {Hmac(digest, decoy_key, user_).substr(0, kSaltBytes), kMinScramIterations, {}, {}};
   if (const auto* const stored = clients.users.Find(user_); stored != nullptr && stored->contains(mechanism_))
     credential_ = stored->at(mechanism_);
-  const std::string challenge = "r=" + client_nonce_ + nonce_ + ",s=" + EncodeBase64(credential_.salt) +
-                                ",i=" + std::to_string(credential_.iterations);
+  const std::string challenge =
+      std::format("r={}{},s={},i={}", client_nonce_, nonce_, EncodeBase64(credential_.salt), credential_.iterations);
   transcript_ = std::string(bare) + ',' + challenge + ',';
   return challenge;
 }

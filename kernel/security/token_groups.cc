@@ -2,6 +2,7 @@
 #include "kernel/security/token_groups.h"
 
 #include <algorithm>
+#include <format>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -64,7 +65,7 @@ Result<PrincipalGroups> GroupsOfClaim(const Json::Value& claim, const std::strin
     // Some providers send a single group as a string, and others join all groups into one.
     const std::string name = claim.asString();
     if (name.find_first_of(" \t\r\n,;|[") != std::string::npos)
-      return Refusal(subject + " is the string '" + name + "', which may be several groups: send an array");
+      return Refusal(std::format("{} is the string '{}', which may be several groups: send an array", subject, name));
     if (!name.empty()) principals.push_back(std::string(kGroupPrefix) + name);
   } else if (!claim.isArray()) {
     return Refusal(subject + " is not an array of group names");
@@ -82,7 +83,7 @@ Result<PrincipalGroups> GroupsOfClaims(const Json::Value& claims, const std::str
   const std::string subject = "the token's claim '" + path + "'";
   const FoundClaims found = FindClaims(claims, path);
   if (const std::string marker = OverageMarker(claims, path, !found.values.empty()); !marker.empty())
-    return Refusal(subject + " is incomplete, as '" + marker + "' shows: let the provider send fewer groups");
+    return Refusal(std::format("{} is incomplete, as '{}' shows: let the provider send fewer groups", subject, marker));
   if (found.values.size() > 1) return Refusal(subject + " is ambiguous: the path leads to several values");
   if (!found.values.empty()) return GroupsOfClaim(*found.values.front(), subject);
   if (found.blocked) return Refusal(subject + " cannot be read: a part of the path is not an object");

@@ -2,6 +2,7 @@
 #include "kernel/security/users_text.h"
 
 #include <algorithm>
+#include <format>
 #include <sstream>
 #include <utility>
 
@@ -22,7 +23,7 @@ Result<std::vector<metadata::ChangeUser>> ParseUsers(const std::string& text) {
   bool after_gap = true;
   int number = 1;
   const auto refuse = [&number](const char* why) {
-    return Error{ErrorCode::kConfig, "line " + std::to_string(number) + why};
+    return Error{ErrorCode::kConfig, std::format("line {}{}", number, why)};
   };
   for (std::string line; std::getline(lines, line); ++number) {
     if (line.ends_with('\r')) line.pop_back();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/server/greeting.h"
 
+#include <format>
 #include <utility>
 
 #include "kernel/security/address.h"
@@ -64,7 +65,7 @@ std::string PeerOf(const boost::asio::ip::tcp::socket& socket) {
   if (error) return "unknown";
   // A listener for both families sees IPv4 addresses in their IPv6 form.
   const std::string address = endpoint.address().to_string();
-  return security::CanonicalAddress(address).value_or(address) + ":" + std::to_string(endpoint.port());
+  return std::format("{}:{}", security::CanonicalAddress(address).value_or(address), endpoint.port());
 }
 
 std::string AddressOf(const std::string& peer) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <ctime>
+#include <format>
 
 #include "kernel/base/log.h"
 
@@ -84,7 +85,7 @@ void StallMeter::ReportStall(Duration took, Duration cpu, const Share& largest) 
   }
   CHRONIK_LOG(kWarn) << "shard " << shard_ << " stalled for " << InMilliseconds(took) << " ms (" << InMilliseconds(cpu)
                      << " ms of CPU); " << largest.activity << " took " << InMilliseconds(largest.time) << " ms"
-                     << (unlogged_ == 0 ? "" : "; stalls since the last such line: " + std::to_string(unlogged_));
+                     << (unlogged_ == 0 ? "" : std::format("; stalls since the last such line: {}", unlogged_));
   quiet_until_ = task_began_ + kLogInterval;
   logged_ = took;
   unlogged_ = 0;

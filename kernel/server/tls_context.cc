@@ -6,6 +6,7 @@
 #include <openssl/ssl.h>
 
 #include <ctime>
+#include <format>
 #include <utility>
 
 #include "kernel/base/log.h"
@@ -54,7 +55,7 @@ Status TlsContext::Read() {
   try {
     sdk::LoadTlsFiles(context.get(), FilesOf(options_));
   } catch (const sdk::Error& error) {
-    return Error{ErrorCode::kConfig, "listener " + options_.listener + ": " + error.what()};
+    return Error{ErrorCode::kConfig, std::format("listener {}: {}", options_.listener, error.what())};
   }
   const int required = options_.require_client_certificate ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;
   if (!options_.ca_file.empty()) SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER | required, nullptr);

@@ -2,6 +2,7 @@
 #include "kernel/stores/catalog.h"
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/base/mutation.h"
 #include "kernel/base/wire.h"
@@ -87,7 +88,7 @@ Result<Catalog> DecodeCatalog(ByteView bytes) {
   for (const auto& [name, entry] : catalog) {
     for (const auto& [group, generation] : entry.logs) {
       if (!named.insert(group).second)
-        return Error{ErrorCode::kCorrupt, "it names two stores for group " + std::to_string(group.value)};
+        return Error{ErrorCode::kCorrupt, std::format("it names two stores for group {}", group.value)};
     }
   }
   return catalog;

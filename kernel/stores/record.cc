@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/stores/record.h"
 
+#include <format>
+
 #include "kernel/stores/catalog.h"
 
 namespace chronik::stores {
@@ -15,7 +17,7 @@ void Record::Open(Callback<Result<Bytes>> done) {
         // The hard state is written after the first value, and so proves that there has been one.
         if (!exists_ && opened->bounds.hard_state.term != Term{})
           return done(
-              Error{ErrorCode::kCorrupt, "the checkpoint of group " + std::to_string(kRecordGroup.value) + " is gone"});
+              Error{ErrorCode::kCorrupt, std::format("the checkpoint of group {} is gone", kRecordGroup.value)});
         done(opened->checkpoint);
       });
 }

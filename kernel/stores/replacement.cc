@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/stores/replacement.h"
 
+#include <format>
+
 #include "kernel/base/mutation.h"
 
 namespace chronik::stores {
@@ -9,7 +11,7 @@ std::string ListNames(const std::vector<std::string>& names) {
   constexpr size_t kListedMax = 20;
   std::string text;
   for (size_t i = 0; i < names.size() && i < kListedMax; ++i) text += (i == 0 ? "" : ", ") + names[i];
-  return names.size() > kListedMax ? text + " and " + std::to_string(names.size() - kListedMax) + " more" : text;
+  return names.size() > kListedMax ? std::format("{} and {} more", text, names.size() - kListedMax) : text;
 }
 
 Replacement PlanReplacement(const ReplacedStore& store) {
@@ -31,14 +33,14 @@ Replacement PlanReplacement(const ReplacedStore& store) {
     if (!log.present || (!old && !foreign)) continue;
     const bool unique = (foreign || store.ahead) && !log.expendable && !CHRONIK_MUTANT(stale_catalog_is_proof);
     if (unique || foreign)
-      (unique ? set_aside : deleted).push_back(foreign ? "group " + std::to_string(log.group.value) : log.name);
+      (unique ? set_aside : deleted).push_back(foreign ? std::format("group {}", log.group.value) : log.name);
     (unique ? plan.set_aside : plan.deleted).push_back(log.group);
   }
   const auto say = [&plan](const char* verb, const std::vector<std::string>& names, const char* what,
                            const char* fate) {
     if (names.empty()) return;
     if (!plan.loss.empty()) plan.loss += ". It ";
-    plan.loss += verb + std::to_string(names.size()) + what + " (" + ListNames(names) + "); " + fate;
+    plan.loss += std::format("{}{}{} ({}); {}", verb, names.size(), what, ListNames(names), fate);
   };
   const char* const needed = " replicas whose partitions have no majority without them";
   const char* const unknown = " logs that the data directory does not know";

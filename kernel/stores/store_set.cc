@@ -2,6 +2,7 @@
 #include "kernel/stores/store_set.h"
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/base/gather.h"
 #include "kernel/base/invariant.h"
@@ -175,7 +176,8 @@ void StoreSet::SetCondition(size_t store, model::StoreState state, std::string d
 }
 
 void StoreSet::Fail(size_t store, const std::string& why) {
-  members_[store].store->Abandon({ErrorCode::kStorage, "store '" + members_[store].name + "' has failed: " + why});
+  members_[store].store->Abandon(
+      {ErrorCode::kStorage, std::format("store '{}' has failed: {}", members_[store].name, why)});
   SetState(store, kFailed, why);
 }
 
@@ -422,7 +424,7 @@ void StoreSet::Find(GroupId group, uint32_t generation, Need need, Callback<Resu
   Count(home, group, need.topic);
   if (!IsRunning(member.state)) {
     if (EntryOf(home).logs.at(group) < generation) return Discard(group, again());  // that member has ended
-    return done(Error{ErrorCode::kNotFound, "store '" + member.name + "' is " + NameOf(member.state)});
+    return done(Error{ErrorCode::kNotFound, std::format("store '{}' is {}", member.name, NameOf(member.state))});
   }
   member.logs.insert(group);
   if (named) return done(member.store.get());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/archive/sink/plugin_sink.h"
 
+#include <format>
 #include <mutex>
 #include <utility>
 
@@ -17,7 +18,7 @@ chr_str ToAbi(const std::string& text) { return {text.data(), text.size()}; }
 Status ToStatus(chr_status status, chr_str message = {}) {
   if (status >= 0) return {};
   std::string text = message.size > 0 ? std::string(message.data, message.size)
-                                      : "the plugin failed with status " + std::to_string(status);
+                                      : std::format("the plugin failed with status {}", status);
   return log::FromAbi(status, std::move(text));
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/archive/sink/sink_client.h"
 
+#include <format>
 #include <utility>
 
 #include "kernel/base/crc32c.h"
@@ -93,7 +94,7 @@ void SinkClient::Compare(const std::string& key, Bytes written, Callback<Status>
 std::optional<Error> SinkClient::Stall() const {
   if (calls_.empty() || executor_.Now() - calls_.begin()->second < kStalledAfter) return std::nullopt;
   return Error{ErrorCode::kTimedOut,
-               "the snapshot sink has left a call unanswered for over " + std::to_string(kStalledAfter.count()) + " s"};
+               std::format("the snapshot sink has left a call unanswered for over {} s", kStalledAfter.count())};
 }
 
 void SinkClient::Stop() {

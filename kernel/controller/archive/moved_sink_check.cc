@@ -2,6 +2,7 @@
 #include "kernel/controller/archive/moved_sink_check.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "kernel/archive/keys.h"
@@ -41,10 +42,11 @@ void MovedSinkCheck::CheckReplica(const metadata::MetadataImage& image, GroupId 
   if (!topic || std::ranges::count(topic->partitions[place->partition.value].Holders(), context_.self()) == 0)
     return AnswerOn(context_.executor, std::move(done))(Status());
 
-  auto report = [name = topic->name + "-" + std::to_string(place->partition.value),
+  auto report = [name = std::format("{}-{}", topic->name, place->partition.value),
                  done = std::move(done)](const Status& status) mutable {
-    done(status.ok() ? status
-                     : Error{status.error().code, "the newest chunk of " + name + ": " + status.error().message});
+    done(status.ok()
+             ? status
+             : Error{status.error().code, std::format("the newest chunk of {}: {}", name, status.error().message)});
   };
   auto look_up = [this, report = std::move(report)](const Result<ChunkKey>& key) mutable {
     if (!key.ok() || !*key) return report(StatusOf(key));

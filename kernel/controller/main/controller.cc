@@ -2,6 +2,7 @@
 #include "kernel/controller/main/controller.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "kernel/base/activity.h"
@@ -243,9 +244,9 @@ void Controller::OnImage(const metadata::ImagePtr& image, const metadata::Effect
   const metadata::Broker* const registered = image->FindBroker(context_.self());
   if (registered == nullptr || registered->incarnation == identity_.life().incarnation) return;
   context_.environment.on_fatal(
-      {ErrorCode::kReplacedBroker, "another data directory has taken the place of this one as node " +
-                                       std::to_string(context_.self().value) +
-                                       "; what this one holds is not used any more"});
+      {ErrorCode::kReplacedBroker, std::format("another data directory has taken the place of this one as node {}; "
+                                               "what this one holds is not used any more",
+                                               context_.self().value)});
 }
 
 void Controller::OnMetadataReady() {

@@ -2,6 +2,7 @@
 #include "kernel/controller/membership/cluster_log.h"
 
 #include <algorithm>
+#include <format>
 #include <sstream>
 #include <utility>
 
@@ -36,7 +37,7 @@ void ClusterLog::OnOwnClaim(GroupId group, const model::LeaderClaim* before, con
   }
   // Followers join the ISR one by one just after an election, which is part of that event.
   if (before == nullptr || before->epoch != after->epoch || elected_.contains(group)) {
-    elected_[group] = "epoch " + std::to_string(after->epoch) + ", " + IsrOf(*after);
+    elected_[group] = std::format("epoch {}, {}", after->epoch, IsrOf(*after));
     return;
   }
   const auto is_gone = [after](ReplicaId member) { return std::ranges::count(after->in_sync, member) == 0; };

@@ -2,6 +2,7 @@
 #include "kernel/controller/membership/floor_exchange.h"
 
 #include <algorithm>
+#include <format>
 #include <iterator>
 #include <utility>
 
@@ -153,22 +154,23 @@ std::string FloorExchange::PartitionName(GroupId group) const {
   if (group == kMetaGroup) return "the metadata";
   const auto place = context_.state().image->FindGroup(group);
   if (!place) return "a deleted partition";
-  return context_.state().image->FindTopic(place->topic)->name + "-" + std::to_string(place->partition.value);
+  return std::format("{}-{}", context_.state().image->FindTopic(place->topic)->name, place->partition.value);
 }
 
 std::vector<model::Finding> FloorExchange::findings() const {
   const auto some = [this](GroupId first, size_t count) {
-    return PartitionName(first) + (count > 1 ? " and " + std::to_string(count - 1) + " more" : "");
+    return PartitionName(first) + (count > 1 ? std::format(" and {} more", count - 1) : "");
   };
   std::vector<model::Finding> all;
   if (!doubts_.empty() && !absent_.empty()) {
-    all.push_back(health::Found("awaits_replicas", "after a crash, " + some(doubts_.begin()->first, doubts_.size()) +
-                                                       " must first hear from nodes " + membership::ListOf(absent_)));
+    all.push_back(health::Found(
+        "awaits_replicas", std::format("after a crash, {} must first hear from nodes {}",
+                                       some(doubts_.begin()->first, doubts_.size()), membership::ListOf(absent_))));
   }
   if (copied_ && !held_.empty() && !absent_.empty()) {
-    all.push_back(health::Found("awaits_replicas", "the data directory is a copy, so " +
-                                                       some(held_.begin()->first, held_.size()) +
-                                                       " must first hear from nodes " + membership::ListOf(absent_)));
+    all.push_back(health::Found("awaits_replicas",
+                                std::format("the data directory is a copy, so {} must first hear from nodes {}",
+                                            some(held_.begin()->first, held_.size()), membership::ListOf(absent_))));
   }
   if (!lossy_.empty() && context_.executor.Now() < lossy_until_) {
     all.push_back(health::Found("possible_loss",

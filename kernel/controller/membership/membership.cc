@@ -2,6 +2,7 @@
 #include "kernel/controller/membership/membership.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "kernel/base/log.h"
@@ -198,10 +199,11 @@ Status Membership::AdoptStandaloneLog() {
   const metadata::MetadataImage& image = *metadata_.image();
   const metadata::Broker* const known = image.FindBroker(context_.self());
   if (known == nullptr && image.broker_count() > 0) {
-    return Error{ErrorCode::kConfig, "this data directory belongs to node " +
-                                         std::to_string(image.Brokers().front().id.value) + ", not to node " +
-                                         std::to_string(context_.self().value) +
-                                         ": set cluster.node_id or broker.data_dir right"};
+    return Error{
+        ErrorCode::kConfig,
+        std::format(
+            "this data directory belongs to node {}, not to node {}: set cluster.node_id or broker.data_dir right",
+            image.Brokers().front().id.value, context_.self().value)};
   }
   if (known == nullptr || known->incarnation == identity_.life().incarnation) return {};
   CHRONIK_LOG(kWarn) << "identity.json was made anew; this node is alone, and keeps the identity that its log knows";
@@ -288,7 +290,7 @@ void Membership::ReportWaiting() {
     if (grace_end && *grace_end > context_.executor.Now()) {
       const auto left = std::chrono::ceil<std::chrono::seconds>(*grace_end - context_.executor.Now());
       state_of_others +=
-          "; a new cluster is founded without them in " + std::to_string(left.count()) + " s (cluster.bootstrap_grace)";
+          std::format("; a new cluster is founded without them in {} s (cluster.bootstrap_grace)", left.count());
     }
     const bool needs_all = bootstrap_ && context_.settings.bootstrap_grace >= context_.settings.join_timeout;
     const size_t needed = needs_all ? founders_.size() : (founders_.size() / 2) + 1;
@@ -309,9 +311,10 @@ std::string Membership::WhyTimedOut() const {
   std::string why = "the metadata group has no leader: too few of its voters are there";
   const std::vector<NodeId> absent = AbsentFounders();
   if (absent.empty()) return why;
-  return why + ". Start nodes " + ListOf(absent) +
-         ", which may hold the cluster's data. If there is no cluster yet, cluster.bootstrap_grace lets a majority "
-         "found one without them";
+  return std::format(
+      "{}. Start nodes {}, which may hold the cluster's data. If there is no cluster yet, cluster.bootstrap_grace lets "
+      "a majority found one without them",
+      why, ListOf(absent));
 }
 
 std::string Membership::WhyNotFounding() const {
@@ -319,10 +322,10 @@ std::string Membership::WhyNotFounding() const {
   const uint32_t expected = context_.settings.founders_to_discover;
   const std::string named = "discovery names nodes " + ListOf(NodesIn(discovered_));
   if (expected == 0) return named + ", and cluster.discovery.founders = 0: this node founds none";
-  std::string why = named + "; cluster.discovery.founders = " + std::to_string(expected) +
-                    " are needed, this one among them, in one answer";
+  std::string why = std::format("{}; cluster.discovery.founders = {} are needed, this one among them, in one answer",
+                                named, expected);
   if (discovered_.ambiguous) why += "; each with its id and one address";
-  return discovered_.why.empty() ? why : why + " (" + discovered_.why + ")";
+  return discovered_.why.empty() ? why : std::format("{} ({})", why, discovered_.why);
 }
 
 void Membership::OnJoinRequest(NodeId from, const model::JoinRequest& request,
@@ -337,7 +340,7 @@ void Membership::OnJoinRequest(NodeId from, const model::JoinRequest& request,
   }
   if (image.FindBroker(from) == nullptr && image.broker_count() >= raft::kMaxMembers) {
     return respond(Error{ErrorCode::kInvalidArgument,
-                         "the cluster has " + std::to_string(image.broker_count()) + " brokers and takes no more"});
+                         std::format("the cluster has {} brokers and takes no more", image.broker_count())});
   }
   if (const auto versions = guard_.SupportedVersions(); versions.contains(from)) {
     const Status supported = metadata::CheckSupported(image.cluster_version(), versions.at(from));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/controller/membership/metadata_client.h"
 
+#include <format>
 #include <utility>
 
 #include "kernel/cluster/rpc.h"
@@ -155,7 +156,7 @@ Result<raft::EntryId> MetadataClient::Append(Bytes command) {
   if (join != nullptr && !join->generation && context_.state().connected.contains(join->node) &&
       guard_.IdentityOf(join->node).incarnation != join->incarnation) {
     return Error{ErrorCode::kReplacedBroker,
-                 "node " + std::to_string(join->node.value) + " is connected with another data directory"};
+                 std::format("node {} is connected with another data directory", join->node.value)};
   }
   return group_->Propose(std::move(command));
 }

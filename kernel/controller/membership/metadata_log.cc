@@ -2,6 +2,7 @@
 #include "kernel/controller/membership/metadata_log.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 namespace chronik::controller {
@@ -18,8 +19,8 @@ Result<MetadataLog> OpenMetadataLog(log::LogStore& store, LogExpectation expecte
   if (!groups.ok()) return groups.error();
   const bool exists = std::find(groups->begin(), groups->end(), kMetaGroup) != groups->end();
   if (!exists && !groups->empty()) {
-    return Error{ErrorCode::kCorrupt, "the log store holds " + std::to_string(groups->size()) +
-                                          " partitions but no metadata group" + AdviceOnDamage(expected.clustered)};
+    return Error{ErrorCode::kCorrupt, std::format("the log store holds {} partitions but no metadata group{}",
+                                                  groups->size(), AdviceOnDamage(expected.clustered))};
   }
   // A standalone node has promised nothing to others, and takes its identity from the log.
   if (exists && expected.fresh && expected.clustered) {

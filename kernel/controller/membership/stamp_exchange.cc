@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/controller/membership/stamp_exchange.h"
 
+#include <format>
 #include <functional>
 #include <string>
 #include <utility>
@@ -18,10 +19,10 @@ constexpr std::chrono::milliseconds kAdmissionRetryInterval{100};
 
 Error WhyRefused(const model::Stamps& stamps) {
   if (stamps.given_up) return metadata::GivenUp();
-  return {ErrorCode::kConfig, "the data directory is an old copy: node " + std::to_string(stamps.exposed_by.value) +
-                                  " has seen a later state of it, so it may lack records that it has acknowledged. "
-                                  "Nothing was deleted. To set the data aside and join as a new generation, run: "
-                                  "chronikctl cluster rejoin"};
+  return {ErrorCode::kConfig, std::format("the data directory is an old copy: node {} has seen a later state of it, so "
+                                          "it may lack records that it has acknowledged. Nothing was deleted. To set "
+                                          "the data aside and join as a new generation, run: chronikctl cluster rejoin",
+                                          stamps.exposed_by.value)};
 }
 
 StampExchange::StampExchange(Context& context, NodeIdentity& identity, const MetadataClient& metadata,

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <memory>
 #include <optional>
 #include <ranges>
@@ -64,14 +65,14 @@ std::vector<model::Finding> StoreMonitor::findings() const {
     std::optional<model::Finding> finding = lane.watch.finding();
     const bool is_default = lane.member.store->index() == stores::kDefaultStore;
     if (!finding || std::ranges::count(all, finding->kind, &model::Finding::kind) != 0) continue;
-    if (!is_default) finding->message = "store '" + lane.member.name + "': " + finding->message;
+    if (!is_default) finding->message = std::format("store '{}': {}", lane.member.name, finding->message);
     if (is_default || lane.member.state == kOnline) all.push_back(*finding);
   }
   for (const stores::StoreSet::Member& member : context_.stores.members() | std::views::drop(1)) {
     const bool starts = member.state == kStarting && context_.executor.Now() - member.since < stores::kStartPatience;
     const bool removed = member.state == kMissing && context_.stores.catalog().at(member.name).logs.empty();
     if (member.state == kOnline || starts || removed || !context_.serving()) continue;
-    const std::string text = "store '" + member.name + "' is " + NameOf(member.state) + ": " + member.detail;
+    const std::string text = std::format("store '{}' is {}: {}", member.name, NameOf(member.state), member.detail);
     all.push_back(health::Found("store_offline", text));
   }
   return all;

@@ -2,6 +2,7 @@
 #include "kernel/controller/peers/throttles.h"
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/base/activity.h"
 #include "kernel/base/gather.h"
@@ -26,7 +27,7 @@ Status CheckDefaultMessageBytes(const metadata::ConfigMap& configs, size_t limit
   if (text == configs.end() || std::cmp_less_equal(metadata::ParseConfigInteger(text->second).value_or(0), limit))
     return {};
   return Error{ErrorCode::kInvalidConfig,
-               "message.max.bytes can be at most " + std::to_string(limit) + ": the log store allows no more"};
+               std::format("message.max.bytes can be at most {}: the log store allows no more", limit)};
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include "kernel/controller/peers/vitals_exchange.h"
 
 #include <algorithm>
+#include <format>
 #include <string>
 #include <utility>
 
@@ -13,7 +14,7 @@ namespace chronik::controller {
 namespace {
 
 std::string InMilliseconds(Duration time) {
-  return std::to_string(std::chrono::ceil<std::chrono::milliseconds>(time).count()) + " ms";
+  return std::format("{} ms", std::chrono::ceil<std::chrono::milliseconds>(time).count());
 }
 
 }  // namespace
@@ -100,15 +101,16 @@ std::vector<model::Finding> VitalsExchange::findings() const {
     if (!member.store || member.state != model::StoreState::kOnline) continue;
     const health::DiskWatch& watch = disks_[member.store->index()].watch;
     if (!watch.slow()) continue;
-    all.push_back(health::Found("slow_disk", "a write to store '" + member.name + "' took " +
-                                                 InMilliseconds(watch.own_time()) + ", and " +
-                                                 InMilliseconds(watch.peers_time()) + " on the other nodes"));
+    all.push_back(
+        health::Found("slow_disk", std::format("a write to store '{}' took {}, and {} on the other nodes", member.name,
+                                               InMilliseconds(watch.own_time()), InMilliseconds(watch.peers_time()))));
   }
   if (clock_differs_.holds())
     all.push_back(health::Found("clock_skew", "its clock is more than 30 seconds from those of most other nodes"));
   if (metadata_stands_still_.holds()) {
-    all.push_back(health::Found("stale_metadata", "its metadata stays at version " + std::to_string(metadata_version_) +
-                                                      ", and other nodes have a later one"));
+    all.push_back(health::Found(
+        "stale_metadata",
+        std::format("its metadata stays at version {}, and other nodes have a later one", metadata_version_)));
   }
   return all;
 }

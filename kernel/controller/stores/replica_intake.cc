@@ -2,6 +2,7 @@
 #include "kernel/controller/stores/replica_intake.h"
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/base/activity.h"
 #include "kernel/partition/partition_manager.h"
@@ -183,9 +184,9 @@ std::string ReplicaIntake::obstacle() const {
   std::string awaited = online ? "room" : "a store that is online";
   if (const stores::StoreSet::Member* const store = StoreAwaitedBy(first->second))
     awaited = "the repair or replacement of store '" + store->name + "'";
-  return std::to_string(std::ranges::count_if(waiting_, is_refused)) + " new replicas wait for " + awaited +
-         ", such as " + replica.topic + "-" + std::to_string(replica.ref.partition.value) + " in a store of class '" +
-         replica.storage_class + "'";
+  return std::format("{} new replicas wait for {}, such as {}-{} in a store of class '{}'",
+                     std::ranges::count_if(waiting_, is_refused), awaited, replica.topic, replica.ref.partition.value,
+                     replica.storage_class);
 }
 
 void ReplicaIntake::CountWaiting(model::StoreReports& reports) const {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/controller/stores/store_mover.h"
 
+#include <format>
 #include <numeric>
 
 #include "kernel/base/gather.h"
@@ -142,8 +143,8 @@ void StoreMover::WatchLag(const Replicas::mapped_type& replica) {
   Lag now{context_.executor.Now(), replica.end.value - current_->copied_offset};
   if (lag_ && now.time - lag_->time < kMoveLagInterval) return;
   if (lag_ && now.offsets >= lag_->offsets)
-    now.complaint = "the move of " + replica.topic + "-" + std::to_string(replica.partition.value) +
-                    " does not catch up, and holds up later ones; see " + std::string(metadata::kStoreMoveRate);
+    now.complaint = std::format("the move of {}-{} does not catch up, and holds up later ones; see {}", replica.topic,
+                                replica.partition.value, metadata::kStoreMoveRate);
   lag_ = std::move(now);
 }
 
@@ -179,8 +180,8 @@ void StoreMover::OnMoved(const Status& status) {
   if (!context_.serving()) return;
   const metadata::MetadataImage& image = *context_.state().image;
   if (const auto place = image.FindGroup(order->group)) {
-    const std::string what = "the move of " + image.FindTopic(place->topic)->name + "-" +
-                             std::to_string(place->partition.value) + " to store '" + order->to.options().name + "'";
+    const std::string what = std::format("the move of {}-{} to store '{}'", image.FindTopic(place->topic)->name,
+                                         place->partition.value, order->to.options().name);
     if (status.ok()) {
       arrivals_[order->group] = context_.executor.Now();
       CHRONIK_LOG(kInfo) << what << " is done: " << order->copied_bytes.load() << " bytes";
@@ -196,9 +197,10 @@ std::string StoreMover::obstacle() const {
   if (lag_ && !lag_->complaint.empty()) return lag_->complaint;
   if (!failures_.empty()) return failures_.begin()->second.message;
   return blocked_ == 0 ? ""
-                       : std::to_string(blocked_) +
-                             " replicas should move, but no store of their class takes them; it is short of room, "
-                             "offline, or has set aside a log of that group";
+                       : std::format(
+                             "{} replicas should move, but no store of their class takes them; it is short of room, "
+                             "offline, or has set aside a log of that group",
+                             blocked_);
 }
 
 void StoreMover::Describe(Callback<model::StoreReports> done) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/controller/stores/store_rebuilder.h"
 
+#include <format>
+
 #include "kernel/base/gather.h"
 #include "kernel/base/invariant.h"
 #include "kernel/base/log.h"
@@ -18,12 +20,12 @@ constexpr const char* kGivenUpWhileHung = "it was given up while it hung";
 
 std::string NameOfLog(const metadata::MetadataImage& image, GroupId group) {
   const auto place = image.FindGroup(group);
-  if (!place) return "group " + std::to_string(group.value);
-  return image.FindTopic(place->topic)->name + "-" + std::to_string(place->partition.value);
+  if (!place) return std::format("group {}", group.value);
+  return std::format("{}-{}", image.FindTopic(place->topic)->name, place->partition.value);
 }
 
 Error Refuse(const stores::StoreSet::Member& member, const std::string& why) {
-  return {ErrorCode::kPolicyViolation, "store '" + member.name + "' " + why};
+  return {ErrorCode::kPolicyViolation, std::format("store '{}' {}", member.name, why)};
 }
 
 Status AcceptLoss(const stores::StoreSet::Member& member, const std::string& loss, bool accepted) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/controller/stores/store_service.h"
 
+#include <format>
+
 #include "kernel/base/gather.h"
 #include "kernel/controller/lookup.h"
 #include "kernel/health/conditions.h"
@@ -132,7 +134,7 @@ void StoreService::CheckTopics() {
         std::ranges::none_of(topic->partitions, is_here))
       return;
     const auto add = [&](health::Kind kind, const std::string& text) {
-      first_by_kind.emplace(kind.name, health::Found(kind, "topic '" + topic->name + "' " + text));
+      first_by_kind.emplace(kind.name, health::Found(kind, std::format("topic '{}' {}", topic->name, text)));
     };
     if (std::ranges::count(stores, wanted, &stores::Candidate::storage_class) == 0) {
       add("store_placement", "has storage.class '" + wanted + "', which this node lacks; it uses the default class");
@@ -148,28 +150,29 @@ void StoreService::CheckTopics() {
 void StoreService::CheckStore(const stores::StoreSet::Member& member, std::vector<model::Finding>& out) const {
   if (!model::IsReadable(member.state)) return;
   if (stores::RoomOf(member.space).IsAbove(kAlmostFullPercent)) {
-    out.push_back(health::Found("disk_almost_full", "the disk of store '" + member.name + "' is more than " +
-                                                        std::to_string(kAlmostFullPercent) + " % full"));
+    out.push_back(health::Found("disk_almost_full", std::format("the disk of store '{}' is more than {} % full",
+                                                                member.name, kAlmostFullPercent)));
   } else if (member.space.used_inodes_percent > static_cast<int>(kAlmostFullPercent)) {
-    out.push_back(health::Found("disk_almost_full", "the disk of store '" + member.name + "' has used more than " +
-                                                        std::to_string(kAlmostFullPercent) + " % of its inodes"));
+    out.push_back(health::Found(
+        "disk_almost_full",
+        std::format("the disk of store '{}' has used more than {} % of its inodes", member.name, kAlmostFullPercent)));
   }
   const metadata::MetadataImage& image = *context_.state().image;
   std::vector<std::string> paused;
   for (const GroupId group : member.store->catch_up_room().paused()) {
     if (const auto place = image.FindGroup(group))
-      paused.push_back(image.FindTopic(place->topic)->name + "-" + std::to_string(place->partition.value));
+      paused.push_back(std::format("{}-{}", image.FindTopic(place->topic)->name, place->partition.value));
   }
   if (!paused.empty())
-    out.push_back(health::Found("store_placement", "the catch-up of " + stores::ListNames(paused) +
-                                                       " waits for room in store '" + member.name + "'"));
+    out.push_back(health::Found("store_placement", std::format("the catch-up of {} waits for room in store '{}'",
+                                                               stores::ListNames(paused), member.name)));
   if (!context_.stores.loaded()) return;
   std::vector<std::string> groups;
   for (const GroupId group : context_.stores.catalog().at(member.name).set_aside)
     groups.push_back(std::to_string(group.value));
   if (!groups.empty())
-    out.push_back(health::Found("logs_set_aside",
-                                "store '" + member.name + "' keeps the logs of groups " + stores::ListNames(groups)));
+    out.push_back(health::Found("logs_set_aside", std::format("store '{}' keeps the logs of groups {}", member.name,
+                                                              stores::ListNames(groups))));
 }
 
 model::ReplicaSizes StoreService::homeless() const {
@@ -187,9 +190,9 @@ std::vector<model::Finding> StoreService::findings() {
     if (!obstacle.empty()) all.push_back(health::Found("store_placement", obstacle));
   }
   if (const size_t count = rebuilder_.homeless().size(); count > 0) {
-    all.push_back(health::Found("store_placement", std::to_string(count) +
-                                                       " replicas of offline stores are not rebuilt here, because no "
-                                                       "store of their class is online and has room"));
+    all.push_back(health::Found("store_placement", std::format("{} replicas of offline stores are not rebuilt here, "
+                                                               "because no store of their class is online and has room",
+                                                               count)));
   }
   for (const stores::StoreSet::Member& member : context_.stores.members()) CheckStore(member, all);
   return all;
@@ -213,7 +216,7 @@ void StoreService::SetDraining(const std::string& name, bool draining, Callback<
   const model::StoreState state = context_.stores.members()[*store].state;
   if (draining && !model::IsReadable(state))
     return done(Error{ErrorCode::kPolicyViolation,
-                      "store '" + name + "' is " + NameOf(state) + ", and cannot be read; replace it instead"});
+                      std::format("store '{}' is {}, and cannot be read; replace it instead", name, NameOf(state))});
   context_.stores.SetDraining(*store, draining, std::move(done));
   OnImage();
 }

@@ -2,6 +2,7 @@
 #include "kernel/controller/topics/forced_recovery.h"
 
 #include <algorithm>
+#include <format>
 #include <optional>
 #include <set>
 #include <utility>
@@ -130,8 +131,8 @@ void RecoverFromLongerCopy(const partition::ShardState& shard, GroupId group, co
     if (!manifest.ok() || !LagsBehindArchive(shard.Find(group), request, manifest->end)) {
       const Status status = RecoverLocally(shard.Find(group), request);
       if (status.ok() || manifest.ok()) return done(status);
-      return done(Error{status.error().code, "its archive may have more, but cannot be read (" +
-                                                 manifest.error().message + "); " + status.error().message});
+      return done(Error{status.error().code, std::format("its archive may have more, but cannot be read ({}); {}",
+                                                         manifest.error().message, status.error().message)});
     }
     auto recover = [=, &shard, done = std::move(done)](const Result<partition::PartitionState>& archived) mutable {
       if (!archived.ok()) return done(archived.error());
@@ -395,9 +396,11 @@ void ForcedRecovery::RecoverGroups(const cluster::FailoverRequest& request) {
 
 Status ForcedRecovery::CheckNotAhead(NodeId node, const Result<cluster::LogEnd>& theirs) const {
   if (!theirs.ok()) {
-    return Error{theirs.error().code,
-                 NameOf(node) + " does not say whether it has more of the metadata: " + theirs.error().message +
-                     ". Ask again; if it is beyond repair, stop it first"};
+    return Error{
+        theirs.error().code,
+        std::format(
+            "{} does not say whether it has more of the metadata: {}. Ask again; if it is beyond repair, stop it first",
+            NameOf(node), theirs.error().message)};
   }
   const Result<cluster::LogEnd> own = MetadataEnd();
   if (!own.ok()) return ShuttingDown();

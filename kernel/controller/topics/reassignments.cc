@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/controller/topics/reassignments.h"
 
+#include <format>
 #include <utility>
 
 #include "kernel/base/gather.h"
@@ -61,8 +62,7 @@ Status Reassignments::Check(const model::PartitionMove& move) const {
   for (const NodeId node : *move.replicas) {
     const metadata::Broker* const broker = metadata_.image()->FindBroker(node);
     if (broker == nullptr || !broker->leaving) continue;
-    return Error{ErrorCode::kInvalidReplicaAssignment,
-                 "broker " + std::to_string(node.value) + " is being decommissioned"};
+    return Error{ErrorCode::kInvalidReplicaAssignment, std::format("broker {} is being decommissioned", node.value)};
   }
   if (const metadata::TopicPtr moved = metadata_.image()->FindTopic(move.topic)) {
     const Status suits = planner::StorageRule(*metadata_.image(), moved->configs).Check(*move.replicas);

@@ -2,6 +2,7 @@
 #include "kernel/controller/topics/topic_service.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "kernel/base/gather.h"
@@ -182,9 +183,10 @@ Status TopicService::CheckRoom(std::span<const metadata::PartitionAssignment> ad
   for (const auto& partition : added)
     here += static_cast<size_t>(std::ranges::count(partition.replicas, context_.self()));
   if (groups::LeavesRoomForReplicas(context_.settings.groups, here)) return {};
-  return Error{ErrorCode::kPolicyViolation, "groups take " + SizeText(*context_.settings.groups.total_bytes) +
-                                                " on this node, which leaves no memory for " + std::to_string(here) +
-                                                " more replicas (broker.memory_budget)"};
+  return Error{
+      ErrorCode::kPolicyViolation,
+      std::format("groups take {} on this node, which leaves no memory for {} more replicas (broker.memory_budget)",
+                  SizeText(*context_.settings.groups.total_bytes), here)};
 }
 
 // Applies to new values only. A stored value beyond the limit is capped by TopicDefaults.
@@ -193,7 +195,7 @@ Status TopicService::CheckMessageBytes(const metadata::ConfigMap& configs) const
   const auto wanted = static_cast<size_t>(metadata::SettingsOf(configs, {.max_message_bytes = 0}).max_message_bytes);
   if (wanted <= limit) return {};
   return Error{ErrorCode::kInvalidConfig,
-               "max.message.bytes can be at most " + std::to_string(limit) + ": the log store allows no more"};
+               std::format("max.message.bytes can be at most {}: the log store allows no more", limit)};
 }
 
 void TopicService::DeleteTopics(const std::vector<model::TopicDeletion>& topics, Duration timeout,

@@ -2,6 +2,7 @@
 #include "kernel/partition/entries/copy_state.h"
 
 #include <chrono>
+#include <format>
 
 #include "kernel/base/wire.h"
 
@@ -60,7 +61,7 @@ Result<CopyState> DecodeCopyState(ByteView bytes) {
 Result<CopyState> TakeCopyState(WireReader& in) {
   const auto version = in.Take<uint8_t>();
   if (version < kCopyStateVersion || version > kCopyStateVersionWithMissed)
-    return Error{ErrorCode::kUnsupportedVersion, "a link entry has the unknown version " + std::to_string(version)};
+    return Error{ErrorCode::kUnsupportedVersion, std::format("a link entry has the unknown version {}", version)};
   const auto flags = in.Take<uint8_t>();
   CopyState state{in.TakeId<Offset>(),         in.Take<int32_t>(),         TakeCopyTime(in),
                   (flags & kForgetsFlag) != 0, (flags & kSealedFlag) != 0, in.Take<uint32_t>(),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/partition/entries/freeze.h"
 
+#include <format>
 #include <string>
 
 #include "kernel/base/wire.h"
@@ -22,7 +23,7 @@ Bytes EncodeFreeze(uint64_t attempt) {
 Result<uint64_t> DecodeFreeze(ByteView body) {
   WireReader in(body);
   if (const auto version = in.Take<uint8_t>(); in.ok() && version != kVersion)
-    return Error{ErrorCode::kUnsupportedVersion, "a freeze of version " + std::to_string(version)};
+    return Error{ErrorCode::kUnsupportedVersion, std::format("a freeze of version {}", version)};
   const auto attempt = in.Take<uint64_t>();
   if (!in.done() || attempt == 0 || attempt > INT64_MAX) return Error{ErrorCode::kCorrupt, "a malformed freeze"};
   return attempt;

@@ -2,6 +2,7 @@
 #include "kernel/partition/entries/loss.h"
 
 #include <algorithm>
+#include <format>
 #include <string>
 
 namespace chronik::partition {
@@ -32,7 +33,7 @@ Bytes EncodeLoss(const LogLoss& loss) {
 Result<LogLoss> DecodeLoss(ByteView body) {
   WireReader in(body);
   if (const auto version = in.Take<uint8_t>(); in.ok() && version != kLossBodyVersion)
-    return Error{ErrorCode::kUnsupportedVersion, "a loss entry has the unknown version " + std::to_string(version)};
+    return Error{ErrorCode::kUnsupportedVersion, std::format("a loss entry has the unknown version {}", version)};
   const LogLoss loss = TakeLoss(in);
   if (!in.done()) return Error{ErrorCode::kCorrupt, "a loss entry is malformed"};
   return loss;

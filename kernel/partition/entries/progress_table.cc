@@ -2,6 +2,7 @@
 #include "kernel/partition/entries/progress_table.h"
 
 #include <algorithm>
+#include <format>
 #include <string_view>
 
 #include "kernel/partition/entries/progress_change.h"
@@ -69,7 +70,7 @@ Status ProgressTable::Apply(LogIndex index, ByteView entry) {
   const auto type = in.Take<uint8_t>();
   if (type == kChangeEntry) return ApplyChangeEntry(in);
   if (type < kStartEntry || type > kLaterStartEntry)
-    return Error{ErrorCode::kUnsupportedVersion, "a share entry has the unknown type " + std::to_string(type)};
+    return Error{ErrorCode::kUnsupportedVersion, std::format("a share entry has the unknown type {}", type)};
   Row row = type == kUpdateEntry ? Row{"", 0, LogIndex(in.TakeVarint()), ""}
                                  : Row{in.TakeString(in.left()), in.Take<uint64_t>(), index, ""};
   row.encoded = AsText(in.TakeRaw(in.left()));

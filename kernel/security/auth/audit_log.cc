@@ -6,6 +6,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <format>
 #include <string_view>
 #include <utility>
 
@@ -45,7 +46,8 @@ Status AuditLog::Append(const std::string& text) const {
   }
   if (file >= 0) ::close(file);
   if (error == 0) return {};
-  return Error{StartErrorOf(error), "security.audit_log = \"" + options_.file + "\": " + std::strerror(error)};
+  return Error{StartErrorOf(error),
+               std::format("security.audit_log = \"{}\": {}", options_.file, std::strerror(error))};
 }
 
 Status AuditLog::CheckFile() const { return options_.file.empty() ? Status() : Append(""); }
@@ -57,7 +59,7 @@ void AuditLog::Record(security::AuditEvent event) {
     (denied ? denials_ : failures_).Increment();
     RecordEvent({{"client", denied ? "denied" : "authentication_failed"},
                  event.address,
-                 "'" + event.principal + "', " + event.request + ": " + event.detail});
+                 std::format("'{}', {}: {}", event.principal, event.request, event.detail)});
   }
   if (!options_.enabled) return;
   std::unique_lock lock(mutex_);

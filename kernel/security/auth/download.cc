@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/security/auth/download.h"
 
+#include <format>
+
 #include <chronik/sdk/curl_tls.h>
 #include <chronik/sdk/curl_transfer.h>
 
@@ -35,7 +37,7 @@ Result<std::string> Download(const std::string& url, const std::string& ca_file,
   if (code == CURLE_WRITE_ERROR) return Error{ErrorCode::kInvalidArgument, "the document has more than 1 MiB"};
   if (code != CURLE_OK) return Error{ErrorCode::kTimedOut, curl.Explain(code)};
   if (curl.status() >= 300)
-    return Error{ErrorCode::kInvalidArgument, "it redirects, with HTTP status " + std::to_string(curl.status())};
+    return Error{ErrorCode::kInvalidArgument, std::format("it redirects, with HTTP status {}", curl.status())};
   return document;
 } catch (const sdk::Error& error) {
   return Error{ErrorCode::kConfig, error.what()};

@@ -2,6 +2,7 @@
 #include "kernel/security/auth/plugin_authenticator.h"
 
 #include <algorithm>
+#include <format>
 #include <memory>
 #include <span>
 #include <string>
@@ -26,7 +27,7 @@ Error ErrorOfPlugin(chr_status status, const std::string& message) {
   const bool denied = status == CHR_E_DENIED;
   return {denied ? ErrorCode::kUnauthorized : ErrorCode::kPlugin,
           (denied ? "the authenticator plugin denies it"
-                  : "the authenticator plugin fails with status " + std::to_string(status)) +
+                  : std::format("the authenticator plugin fails with status {}", status)) +
               (message.empty() ? "" : ": " + message)};
 }
 
