@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <map>
 #include <memory>
 #include <optional>
@@ -24,7 +25,7 @@ constexpr std::chrono::milliseconds kSharePatience{300};
 
 Error CoordinatorError(groups::GroupError error) {
   return {ErrorCode::kCoordinatorNotAvailable,
-          "a group coordinator responds with error " + std::to_string(static_cast<int>(error))};
+          std::format("a group coordinator responds with error {}", static_cast<int>(error))};
 }
 
 bool IsRetriable(groups::GroupError error) {
@@ -158,7 +159,7 @@ void CoordinatorAgent::Commit(const Order& order, const metadata::Topic& topic, 
   auto next = requests.begin();
   GatherOffsets(requests.size(), std::move(done), [&](size_t, OffsetsCallback slot) {
     const auto& [group, request] = *next++;
-    auto take = [subject = "group '" + group + "' on topic '" + topic.name + "'",
+    auto take = [subject = std::format("group '{}' on topic '{}'", group, topic.name),
                  slot = std::move(slot)](const groups::Response& response) mutable {
       const auto& reply = std::get<groups::CopyOffsetsReply>(response);
       if (IsRetriable(reply.error)) return slot(CoordinatorError(reply.error));

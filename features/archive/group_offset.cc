@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/archive/group_offset.h"
 
+#include <format>
 #include <optional>
 
 #include "kernel/security/crypto.h"
@@ -42,8 +43,7 @@ Result<metadata::ConfigMap> ConfigsOf(const GroupOffsets& offsets) {
   PutGroupOffsets(out, offsets);
   const std::string text = security::EncodeBase64(AsText(out.bytes()));
   if (text.size() > kOffsetsConfigsMax * metadata::kMaxConfigValueBytes)
-    return Error{ErrorCode::kInvalidConfig,
-                 "its " + std::to_string(offsets.size()) + " group offsets are too many to keep"};
+    return Error{ErrorCode::kInvalidConfig, std::format("its {} group offsets are too many to keep", offsets.size())};
   for (size_t part = 0; part * metadata::kMaxConfigValueBytes < text.size(); ++part)
     configs[OffsetsConfig(part)] = text.substr(part * metadata::kMaxConfigValueBytes, metadata::kMaxConfigValueBytes);
   return configs;

@@ -2,6 +2,7 @@
 #include "features/archive/horizon_search.h"
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/base/mutation.h"
 
@@ -56,7 +57,7 @@ std::string HorizonSearch::Awaited(const metadata::MetadataImage& image) const {
   if (!round_ || round_->awaited.empty()) return "the metadata";
   const std::optional<metadata::GroupMembership> found = image.FindGroup(round_->awaited.begin()->first);
   if (!found) return "a deleted topic";
-  return image.FindTopic(found->topic)->name + "-" + std::to_string(found->partition.value);
+  return std::format("{}-{}", image.FindTopic(found->topic)->name, found->partition.value);
 }
 
 }  // namespace chronik::undelete

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <set>
 #include <utility>
 
@@ -227,7 +228,7 @@ void LeaderAgent::AskCoordinators(const Order& order, Callback<Result<GroupOffse
     for (size_t i = 0; i < topic->partitions.size(); ++i) {
       if (const Report report = reports.Of(topic->partitions[i].group); !report.done)
         return done(Error{ErrorCode::kCoordinatorNotAvailable,
-                          topic->name + " partition " + std::to_string(i) + ": " + report.problem});
+                          std::format("{} partition {}: {}", topic->name, i, report.problem)});
     }
     done(std::move(reports.offsets));
   });

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <format>
 
 #include "features/archive/messages.h"
 #include "features/archive/refill_entries.h"
@@ -36,10 +37,10 @@ void PartitionRefill::OnManifest(Result<archive::Manifest> manifest) {
   if (damaged && source_.start > Offset(0) && source_.start >= expected.end) manifest = archive::Manifest{};
   if (!manifest.ok())
     return End(Error{manifest.error().code,
-                     "the offsets before " + std::to_string(expected.end.value) + ": " + manifest.error().message});
+                     std::format("the offsets before {}: {}", expected.end.value, manifest.error().message)});
   if (expected.complete && std::max(manifest->end.offset, source_.start) < expected.end) {
-    return End(Error{ErrorCode::kNotFound, "its archive ends at offset " + std::to_string(manifest->end.offset.value) +
-                                               " instead of " + std::to_string(expected.end.value)});
+    return End(Error{ErrorCode::kNotFound, std::format("its archive ends at offset {} instead of {}",
+                                                       manifest->end.offset.value, expected.end.value)});
   }
   chunks_ = {manifest->start, std::move(manifest->chunks)};
   source_.with_deleted ? ListBackups() : Scan();

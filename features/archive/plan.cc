@@ -2,6 +2,7 @@
 #include "features/archive/plan.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <string>
 #include <vector>
@@ -20,7 +21,7 @@
 namespace chronik::undelete {
 namespace {
 
-std::string StartConfig(size_t partition) { return "restore.start." + std::to_string(partition); }
+std::string StartConfig(size_t partition) { return std::format("restore.start.{}", partition); }
 
 }  // namespace
 
@@ -31,17 +32,18 @@ Result<metadata::KeptTopicPtr> FindKept(const metadata::MetadataImage& image, co
   });
   if (found.size() == 1) return found.front();
   if (found.empty()) {
-    return Error{ErrorCode::kUnknownTopic,
-                 "the archive keeps no deleted topic '" + selection.name + "'" +
-                     (selection.id.empty() ? "" : " with id " + selection.id) +
-                     "; see `chronikctl topic deleted` and archive.keep_deleted" +
-                     (image.FindTopic(selection.name)
-                          ? ". To get back deleted records of the topic that exists, restore it with --deleted-records"
-                          : "")};
+    return Error{
+        ErrorCode::kUnknownTopic,
+        std::format(
+            "the archive keeps no deleted topic '{}'{}; see `chronikctl topic deleted` and archive.keep_deleted{}",
+            selection.name, selection.id.empty() ? "" : " with id " + selection.id,
+            image.FindTopic(selection.name)
+                ? ". To get back deleted records of the topic that exists, restore it with --deleted-records"
+                : "")};
   }
-  return Error{ErrorCode::kInvalidArgument, std::to_string(found.size()) + " deleted topics are named '" +
-                                                selection.name +
-                                                "'; give the id (--id) that `chronikctl topic deleted` shows"};
+  return Error{ErrorCode::kInvalidArgument,
+               std::format("{} deleted topics are named '{}'; give the id (--id) that `chronikctl topic deleted` shows",
+                           found.size(), selection.name)};
 }
 
 Result<metadata::KeptTopicPtr> FindSource(const metadata::MetadataImage& image, const RestoreRequest& request) {
@@ -51,9 +53,10 @@ Result<metadata::KeptTopicPtr> FindSource(const metadata::MetadataImage& image, 
   if (!topic || metadata::TopicLinkOf(topic->configs).restores() || (!id.empty() && id != topic->id.ToString()))
     return FindKept(image, request.topic);
   if (id.empty() && metadata::IsNameKept(image, name)) {
-    return Error{ErrorCode::kInvalidArgument, "both a deleted topic and one that exists are named '" + name +
-                                                  "'; give the id (--id) that `chronikctl topic deleted` shows, or " +
-                                                  topic->id.ToString() + " for the one that exists"};
+    return Error{ErrorCode::kInvalidArgument,
+                 std::format("both a deleted topic and one that exists are named '{}'; give the id (--id) that "
+                             "`chronikctl topic deleted` shows, or {} for the one that exists",
+                             name, topic->id.ToString())};
   }
   if (metadata::IsInternalTopic(topic->name))
     return Error{ErrorCode::kInvalidTopicName, "'" + topic->name + "' is an internal topic"};
@@ -75,21 +78,23 @@ Result<metadata::TopicPtr> FindDeletable(const metadata::MetadataImage& image, c
 Status CheckArchived(const metadata::Topic& topic, const Reports& reports) {
   const metadata::TopicSettings settings = metadata::SettingsOf(topic.configs);
   const auto refuse = [&topic](const std::string& why) {
-    return Error{ErrorCode::kPolicyViolation, "archive.keep_deleted cannot keep topic '" + topic.name + "', because " +
-                                                  why +
-                                                  "; try again later, or run `chronikctl topic delete --accept-loss`"};
+    return Error{ErrorCode::kPolicyViolation,
+                 std::format("archive.keep_deleted cannot keep topic '{}', because {}; try again later, or run "
+                             "`chronikctl topic delete --accept-loss`",
+                             topic.name, why)};
   };
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
-    const std::string partition = "partition " + std::to_string(i);
+    const std::string partition = std::format("partition {}", i);
     if (!reports.by_group.contains(topic.partitions[i].group)) return refuse(partition + " has no leader");
     if (IsReadOnly(settings.link)) continue;
     const Report report = reports.Of(topic.partitions[i].group);
     if (!report.open_transactions.empty() && !settings.left_behind) {
-      return refuse("producer " + std::to_string(report.open_transactions.begin()->value) +
-                    " has a transaction open in " + partition +
-                    " that no coordinator aborts (see `chronikctl transaction list`)");
+      return refuse(std::format(
+          "producer {} has a transaction open in {} that no coordinator aborts (see `chronikctl transaction list`)",
+          report.open_transactions.begin()->value, partition));
     }
-    if (report.has_only_copy) return refuse("the archive lacks records of " + partition + " (" + report.problem + ")");
+    if (report.has_only_copy)
+      return refuse(std::format("the archive lacks records of {} ({})", partition, report.problem));
   }
   return {};
 }
@@ -160,8 +165,8 @@ Result<model::NewTopic> PlanRestore(const metadata::MetadataImage& image, const 
     const metadata::ArchivedRange& range = kept.partitions[i].archived;
     const Offset last = range.complete ? range.end : range.end + INT32_MAX;
     if (StartOf(configs, i) < Offset(0) || StartOf(configs, i) > last) {
-      return Error{ErrorCode::kInvalidConfig, StartConfig(i) + " is '" + configs[StartConfig(i)] +
-                                                  "', which is no offset from 0 to " + std::to_string(last.value)};
+      return Error{ErrorCode::kInvalidConfig, std::format("{} is '{}', which is no offset from 0 to {}", StartConfig(i),
+                                                          configs[StartConfig(i)], last.value)};
     }
     hidden.insert(configs.extract(StartConfig(i)));
   }
@@ -209,7 +214,7 @@ RestoreProgress JudgeRestore(const metadata::Topic& topic, const metadata::KeptT
     progress.offsets_left += left;
     progress.done = progress.done && report.done;
     if (progress.problem.empty() && !report.problem.empty())
-      progress.problem = "partition " + std::to_string(i) + ": " + report.problem;
+      progress.problem = std::format("partition {}: {}", i, report.problem);
     if (left == 0) continue;
 
     const double share = static_cast<double>(left) / static_cast<double>(range.end - range.start);
@@ -218,7 +223,7 @@ RestoreProgress JudgeRestore(const metadata::Topic& topic, const metadata::KeptT
       planner::NodeDisks& own = disks.try_emplace(node, condition, node).first->second;
       if (!own.RoomFor(storage_class).Takes(bytes, model::Urgency::kRequired, settings.balancer.disk_high_percent)) {
         progress.has_room = false;
-        progress.problem = "it waits for room on node " + std::to_string(node.value);
+        progress.problem = std::format("it waits for room on node {}", node.value);
       }
       own.Add(storage_class, bytes);
     }

@@ -2,6 +2,7 @@
 #include "features/archive/restore_supervisor.h"
 
 #include <chrono>
+#include <format>
 #include <string>
 #include <utility>
 
@@ -116,7 +117,8 @@ void RestoreSupervisor::OnSurveyed(const std::vector<RestoreProgress>& restores)
   std::string problem;
   for (const RestoreProgress& restore : restores) {
     if (restore.done) CHRONIK_LOG(kInfo) << "topic '" << restore.topic << "' is restored";
-    if (!restore.problem.empty()) problem = "the restore of topic '" + restore.topic + "': " + restore.problem;
+    if (!restore.problem.empty())
+      problem = std::format("the restore of topic '{}': {}", restore.topic, restore.problem);
   }
   Report(problem);
   const std::vector<metadata::Command> commands = std::exchange(commands_, {});

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <functional>
 #include <utility>
 
@@ -153,8 +154,7 @@ void Service::DeleteAndKeep(Deletion deletion, const metadata::Topic& topic, con
   std::string problem;
   for (const metadata::Partition& partition : topic.partitions) {
     const Report report = reports.Of(partition.group);
-    if (!report.archived.complete)
-      problem = "partition " + std::to_string(command.archived.size()) + ": " + report.problem;
+    if (!report.archived.complete) problem = std::format("partition {}: {}", command.archived.size(), report.problem);
     command.archived.push_back(report.archived);
   }
   if (!problem.empty())

@@ -2,6 +2,7 @@
 #include "features/archive/stop_flush.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 #include <vector>
 
@@ -19,7 +20,7 @@ std::map<GroupId, std::string> GroupsToArchive(const metadata::MetadataImage& im
     for (size_t i = 0; i < topic->partitions.size(); ++i) {
       const metadata::Partition& partition = topic->partitions[i];
       if (depends_on_self(partition.Voters()) || depends_on_self(partition.previous))
-        groups[partition.group] = topic->name + "-" + std::to_string(i);
+        groups[partition.group] = std::format("{}-{}", topic->name, i);
     }
   });
   return groups;
@@ -57,11 +58,10 @@ bool StopFlush::stuck() const {
 
 Error StopFlush::WhatIsLeft() const {
   const Goal& last = goals_.rbegin()->second;
-  const std::string more = goals_.size() > 1 ? ", and " + std::to_string(goals_.size() - 1) + " more" : "";
-  return {
-      ErrorCode::kTimedOut,
-      "the archive is not complete: " + last.name + " (" + last.problem + ")" + more +
-          ". Keep this node's data, start a majority of the nodes again, and run `chronikctl archive flush --wait`"};
+  const std::string more = goals_.size() > 1 ? std::format(", and {} more", goals_.size() - 1) : "";
+  return {ErrorCode::kTimedOut, std::format("the archive is not complete: {} ({}){}. Keep this node's data, start a "
+                                            "majority of the nodes again, and run `chronikctl archive flush --wait`",
+                                            last.name, last.problem, more)};
 }
 
 }  // namespace chronik::undelete

@@ -2,6 +2,7 @@
 #include "features/datacenters/datacenter_failover.h"
 
 #include <algorithm>
+#include <format>
 #include <iterator>
 #include <utility>
 
@@ -59,12 +60,13 @@ std::string DatacenterFailover::Preview(const metadata::SetPrimaryDatacenter& co
   const metadata::MetadataImage& image = *metadata_.image();
   std::string loss = "Records that only they hold are lost, though they were acknowledged; how many is not known here";
   if (const std::optional<Duration> lag = lags_.LagOf(std::string(image.DatacenterOf(context_.self())))) {
-    loss = "Records of at most the last " + std::to_string(std::chrono::ceil<std::chrono::seconds>(*lag).count()) +
-           " s are lost, though they were acknowledged";
+    loss = std::format("Records of at most the last {} s are lost, though they were acknowledged",
+                       std::chrono::ceil<std::chrono::seconds>(*lag).count());
   }
-  return "nodes " + membership::ListOf(GivenUpBy(command)) +
-         " are not connected and would be given up, and datacenter '" + command.primary + "' would be the primary. " +
-         loss + ". Make sure that no client still reaches those nodes. To do it, say accept_loss (--accept-loss)";
+  return std::format(
+      "nodes {} are not connected and would be given up, and datacenter '{}' would be the primary. {}. Make sure that "
+      "no client still reaches those nodes. To do it, say accept_loss (--accept-loss)",
+      membership::ListOf(GivenUpBy(command)), command.primary, loss);
 }
 
 void DatacenterFailover::FailOver(bool accept_loss, Duration timeout, Done done) {
@@ -197,7 +199,7 @@ void DatacenterFailover::Recover(const Candidates& candidates, const std::vector
   }
   const bool partitions = !candidates.contains(kMetaGroup);
   std::string waiting_for =
-      partitions ? std::to_string(candidates.size()) + " partitions to get a leader" : "a leader of the metadata";
+      partitions ? std::format("{} partitions to get a leader", candidates.size()) : "a leader of the metadata";
   if (!silent.empty()) waiting_for = "the replicas on nodes " + membership::ListOf({silent.begin(), silent.end()});
   for (const auto& [node, groups] : chosen) {
     const cluster::FailoverRequest request{groups, survivors};

@@ -2,6 +2,7 @@
 #include "features/links/copier.h"
 
 #include <algorithm>
+#include <format>
 #include <set>
 #include <utility>
 
@@ -332,7 +333,7 @@ std::vector<std::string> Copier::Stuck() const {
   std::vector<std::string> lines;
   for (const auto& [group, report] : reports.copies) {
     const Slot& slot = slots_.at(group);
-    if (report.stuck) lines.push_back(slot.topic->name + "-" + std::to_string(slot.partition) + ": " + report.problem);
+    if (report.stuck) lines.push_back(std::format("{}-{}: {}", slot.topic->name, slot.partition, report.problem));
   }
   return lines;
 }

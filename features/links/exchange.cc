@@ -2,6 +2,7 @@
 #include "features/links/exchange.h"
 
 #include <chrono>
+#include <format>
 #include <vector>
 
 #include "kernel/base/gather.h"
@@ -14,7 +15,7 @@ constexpr std::chrono::seconds kExchangeTimeout{3};
 
 Error RefusedBy(groups::GroupError error) {
   return {ErrorCode::kCoordinatorNotAvailable,
-          "its coordinator responds with error " + std::to_string(static_cast<int>(error))};
+          std::format("its coordinator responds with error {}", static_cast<int>(error))};
 }
 
 // The offsets in which this replica has only committed copies.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <optional>
 #include <utility>
 
@@ -115,7 +116,7 @@ std::vector<model::Finding> LinkService::Findings() const {
   std::vector<model::Finding> findings;
   for (const auto& [name, running] : links_) {
     if (const auto lines = Stuck(running); !lines.empty())
-      findings.push_back({kLinkStuck.kind, "link '" + name + "': " + lines.front()});
+      findings.push_back({kLinkStuck.kind, std::format("link '{}': {}", name, lines.front())});
     if (running.supervisor && running.link.state == metadata::LinkState::kPaused)
       findings.push_back({kLinkPaused.kind, "link '" + name + "' is paused"});
     Reports reports;
@@ -123,13 +124,14 @@ std::vector<model::Finding> LinkService::Findings() const {
     const auto keeping =
         std::ranges::count_if(reports.copies, [](const auto& copy) { return copy.second.kept_before >= Offset(0); });
     if (keeping > 0)
-      findings.push_back({kLinkKeepsRecords.kind,
-                          "link '" + name + "' keeps old records in " + std::to_string(keeping) + " partitions"});
+      findings.push_back(
+          {kLinkKeepsRecords.kind, std::format("link '{}' keeps old records in {} partitions", name, keeping)});
     int64_t missed = 0;
     for (const auto& [group, copy] : reports.copies) missed += copy.missed;
     if (missed > 0)
-      findings.push_back({kLinkMissedRecords.kind, "link '" + name + "' has missed " + std::to_string(missed) +
-                                                       " offsets, which the source deleted before their copy"});
+      findings.push_back(
+          {kLinkMissedRecords.kind,
+           std::format("link '{}' has missed {} offsets, which the source deleted before their copy", name, missed)});
   }
   return findings;
 }

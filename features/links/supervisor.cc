@@ -2,6 +2,7 @@
 #include "features/links/supervisor.h"
 
 #include <chrono>
+#include <format>
 #include <set>
 #include <utility>
 
@@ -28,7 +29,7 @@ Remarks Abridged(Remarks remarks, size_t lines_max) {
     std::erase(*lines, "");
     if (const size_t count = lines->size(); count > lines_max) {
       lines->resize(lines_max);
-      lines->push_back("and " + std::to_string(count - lines_max) + " more");
+      lines->push_back(std::format("and {} more", count - lines_max));
     }
     for (std::string& line : *lines) line = Printable(line);
   }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <format>
 #include <memory>
 #include <string>
 #include <utility>
@@ -48,7 +49,7 @@ class PolicyService final : public broker::Service, public controller::TopicRule
     TopicWalk::Run(context_, judge, [this, defaults, worst, done = std::move(done)](const Status& walked) mutable {
       if (!walked.ok()) return done(walked);
       auto& [topic, ruling] = *worst;
-      ruling.rule = "topic '" + topic + "' inherits this default: " + ruling.rule;
+      ruling.rule = std::format("topic '{}' inherits this default: {}", topic, ruling.rule);
       done(Enforce(ruling, topic, "change of a broker config", defaults.principal, defaults.validate_only));
     });
   }
@@ -87,7 +88,8 @@ class PolicyService final : public broker::Service, public controller::TopicRule
     if (!validate_only) {
       ++(refused ? refused_ : warned_);
       const std::string who(principal.empty() ? "a link or a restore" : principal);
-      RecordEvent({{"topic", refused ? "refused" : "warned"}, topic, action + " by " + who + ": " + ruling.rule});
+      RecordEvent(
+          {{"topic", refused ? "refused" : "warned"}, topic, std::format("{} by {}: {}", action, who, ruling.rule)});
     }
     return refused ? Status(Error{ErrorCode::kPolicyViolation, ruling.rule}) : Status();
   }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <format>
 #include <string_view>
 #include <utility>
 
@@ -38,7 +39,7 @@ void AddLetter(records::BatchBuilder& batch, const QueueContext& queue, const sh
   }};
   std::vector<records::RecordHeader> headers = original.Headers();
   for (const auto& [name, value] : facts) headers.push_back({name, AsBytes(value)});
-  const std::string place = source.name() + "@" + std::to_string(offset.value);
+  const std::string place = std::format("{}@{}", source.name(), offset.value);
   batch.Add(source.executor.WallNow(), needs_key ? original.key.value_or(AsBytes(place)) : original.key, original.value,
             headers);
 }
@@ -154,9 +155,9 @@ void DeadLetterWriter::OnSent(const Status& status, Offset end) {
     if (form_.OnFailed(status.error().code)) return timer_.Start(Duration(0), [this] { Attempt(); });
     failures_ = std::min(failures_ + 1, kFailuresToReport);
     if (failures_ == kFailuresToReport)
-      Report("share group '" + Printable(queue_.group) + "' cannot write the dead letters of " +
-             queue_.partition.context().name() + " to '" + Printable(settings_.dead_letter_topic) +
-             "': " + status.error().message);
+      Report(std::format("share group '{}' cannot write the dead letters of {} to '{}': {}", Printable(queue_.group),
+                         queue_.partition.context().name(), Printable(settings_.dead_letter_topic),
+                         status.error().message));
     return timer_.Start(kLettersRetry, [this] { Attempt(); });
   }
   form_.OnWritten();

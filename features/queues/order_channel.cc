@@ -2,6 +2,7 @@
 #include "features/queues/order_channel.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <memory>
 
@@ -17,7 +18,7 @@ using share::ProgressTable;
 
 Error TooManyGroups() {
   return {ErrorCode::kPolicyViolation,
-          "a partition serves at most " + std::to_string(share::kGroupsPerPartitionMax) + " share groups"};
+          std::format("a partition serves at most {} share groups", share::kGroupsPerPartitionMax)};
 }
 
 void CommitStart(partition::Partition& partition, const std::string& group, uint64_t epoch,

@@ -2,6 +2,7 @@
 #include "features/queues/queue.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "features/queues/batch_read.h"
@@ -150,9 +151,9 @@ void Queue::ReportStall() {
                        (stalled_ || delivery_.next_expiry() >= context_.shard.executor.Now() + kStallToReport);
   if (std::exchange(stalled_, stalled) == stalled) return;
   const partition::PartitionContext& partition = context_.partition.context();
-  const std::string text = "share group '" + Printable(context_.group) + "' gets no new records of " +
-                           partition.name() + ", because resting ones have used up its " +
-                           std::to_string(LocksMax(context_)) + " locks";
+  const std::string text =
+      std::format("share group '{}' gets no new records of {}, because resting ones have used up its {} locks",
+                  Printable(context_.group), partition.name(), LocksMax(context_));
   context_.stalls.Set(partition.ref.group, context_.group, stalled ? text : "");
 }
 

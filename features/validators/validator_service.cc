@@ -2,6 +2,7 @@
 #include "features/validators/validator_service.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "kernel/base/event.h"
@@ -97,11 +98,11 @@ Verdict ValidatorService::Object(const Write& write, const Choice& choice, const
   const model::Sender& sender = write.sender;
   RecordEvent({{"record", event},
                write.partition.topic,
-               "client '" + sender.client_id + "', " + sender.principal + " at " +
-                   sender.peer.substr(0, sender.peer.rfind(':')) + ": " + why.message});
+               std::format("client '{}', {} at {}: {}", sender.client_id, sender.principal,
+                           sender.peer.substr(0, sender.peer.rfind(':')), why.message)});
   counters_.Count(write.partition.topic, event);
   if (passes) return {};
-  return {.refusal = Error{why.code, "validator '" + std::string(choice.name) + "': " + why.message}};
+  return {.refusal = Error{why.code, std::format("validator '{}': {}", choice.name, why.message)}};
 }
 
 Verdict ValidatorService::Invalid(const Write& write, const Choice& choice,
@@ -111,7 +112,7 @@ Verdict ValidatorService::Invalid(const Write& write, const Choice& choice,
   Verdict verdict = Object(write, choice, passes ? "warned" : "refused", passes,
                            {ErrorCode::kInvalidRecord, bad_records.front().why});
   if (!verdict.refusal) return verdict;
-  verdict.refusal->message += " (record " + std::to_string(bad_records.front().index) + " of its batch)";
+  verdict.refusal->message += std::format(" (record {} of its batch)", bad_records.front().index);
   verdict.bad_records = std::move(bad_records);
   return verdict;
 }
@@ -146,13 +147,13 @@ Status ValidatorService::Check(const controller::TopicChange& change) {
     std::string names;
     for (const auto& [name, instance] : instances_) names += (names.empty() ? "" : ", ") + name;
     return Error{ErrorCode::kInvalidConfig,
-                 "there is no validator '" + std::string(after.name) + "'; the [[validators]] of node " +
-                     std::to_string(context_.self().value) + " are: " + (names.empty() ? "none" : names)};
+                 std::format("there is no validator '{}'; the [[validators]] of node {} are: {}", after.name,
+                             context_.self().value, names.empty() ? "none" : names)};
   }
   const Status valid = found->second.validator->CheckArgument(after.argument);
   if (valid.ok()) return {};
   return Error{ErrorCode::kInvalidConfig,
-               "invalid value '" + std::string(after.argument) + "' for validator.argument: " + valid.error().message};
+               std::format("invalid value '{}' for validator.argument: {}", after.argument, valid.error().message)};
 }
 
 const ValidatorService::Users& ValidatorService::TopicsByValidator() const {
@@ -178,12 +179,12 @@ std::vector<model::Finding> ValidatorService::Findings() const {
   std::vector<model::Finding> findings;
   for (const auto& [name, instance] : instances_) {
     if (const std::string trouble = TroubleOf(instance); !trouble.empty())
-      findings.push_back({kValidatorTrouble.kind, "validator '" + name + "': " + trouble});
+      findings.push_back({kValidatorTrouble.kind, std::format("validator '{}': {}", name, trouble)});
   }
   for (const auto& [name, topics] : TopicsByValidator()) {
     if (!instances_.contains(name))
       findings.push_back(
-          {kValidatorTrouble.kind, "it lacks the validator '" + name + "' of topic '" + topics.front() + "'"});
+          {kValidatorTrouble.kind, std::format("it lacks the validator '{}' of topic '{}'", name, topics.front())});
   }
   return findings;
 }

@@ -2,6 +2,7 @@
 // chronikctl archive ...
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <iostream>
 #include <memory>
 #include <span>
@@ -151,7 +152,7 @@ Status VerifyChunk(restore::Catalog& catalog, const std::string& cluster_id, Gro
   return catalog.ReadChunk(cluster_id, group, chunk, [&expected](const std::vector<log::Entry>& block) -> Status {
     for (const log::Entry& entry : block) {
       if (const auto damage = WhatIsDamaged(entry, expected, false))
-        return Error{ErrorCode::kCorrupt, "entry " + std::to_string(entry.meta.index.value) + ": " + *damage};
+        return Error{ErrorCode::kCorrupt, std::format("entry {}: {}", entry.meta.index.value, *damage)};
       expected = {entry.meta.index + 1, entry.meta.term, entry.meta.next_offset()};
     }
     return {};
@@ -344,9 +345,8 @@ int ArchiveVerify(const Globals& globals, const ArchiveOptions& options) {
   if (!globals.json() && !out["problems"].empty())
     PrintRows(out["problems"], {"TOPIC", "PARTITION", "PROBLEM"}, {"topic", "partition", "message"});
   PrintOutcome(globals, out,
-               "partitions: " + std::to_string(partitions.size()) + ", chunks: " + std::to_string(chunks) +
-                   ", bytes: " + std::to_string(bytes) + ", problems: " + std::to_string(out["problems"].size()) +
-                   "\n" + DescribeReach(out));
+               std::format("partitions: {}, chunks: {}, bytes: {}, problems: {}\n{}", partitions.size(), chunks, bytes,
+                           out["problems"].size(), DescribeReach(out)));
   return out["problems"].empty() ? kOk : kDamaged;
 }
 

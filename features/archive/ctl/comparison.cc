@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <format>
 #include <map>
 #include <thread>
 #include <vector>
@@ -47,8 +48,8 @@ void AddComparison(const Json::Value& row, Json::Value& out) {
   named["partition"] = row["partition"];
   const int64_t archived = row["sink_offset"].asInt64();
   if (archived < row["archived_offset"].asInt64()) {
-    out["problems"].append(named)["message"] = "the sink ends at offset " + std::to_string(archived) +
-                                               ", but the cluster has uploaded up to " + Text(row["archived_offset"]);
+    out["problems"].append(named)["message"] = std::format(
+        "the sink ends at offset {}, but the cluster has uploaded up to {}", archived, Text(row["archived_offset"]));
   }
   const bool has_leader = row["end_offset"].asInt64() >= 0;
   if (has_leader && row["end_offset"].asInt64() <= archived) return;
@@ -75,9 +76,10 @@ void AddForeignUploads(const Globals& globals, const std::string& cluster_id, co
     Json::Value& problem = out["problems"].append(Json::Value());
     problem["topic"] = row["topic"];
     problem["partition"] = row["partition"];
-    problem["message"] = "the sink ends at offset " + std::to_string(sink->second) +
-                         ", but the cluster has uploaded only up to " + std::to_string(uploaded) +
-                         ". The rest is from another copy of the cluster; see `chronikctl archive take-over`";
+    problem["message"] = std::format(
+        "the sink ends at offset {}, but the cluster has uploaded only up to {}. The rest is from another copy of the "
+        "cluster; see `chronikctl archive take-over`",
+        sink->second, uploaded);
   }
 }
 
@@ -115,10 +117,9 @@ std::string DescribeReach(const Json::Value& out) {
       offsets += row["end_offset"].asInt64() - row["archived_offset"].asInt64();
     }
   }
-  return newest + "; a restore would lack " + std::to_string(offsets) + " offsets of the running cluster" +
-         (leaderless > 0 ? ", and perhaps more in " + std::to_string(leaderless) + " partitions without a leader"
-                         : "") +
-         "; see `chronikctl archive flush`";
+  return std::format(
+      "{}; a restore would lack {} offsets of the running cluster{}; see `chronikctl archive flush`", newest, offsets,
+      leaderless > 0 ? std::format(", and perhaps more in {} partitions without a leader", leaderless) : "");
 }
 
 }  // namespace chronik::ctl

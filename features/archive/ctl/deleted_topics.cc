@@ -2,6 +2,7 @@
 #include "features/archive/ctl/deleted_topics.h"
 
 #include <chrono>
+#include <format>
 #include <iostream>
 #include <memory>
 #include <string>
@@ -35,9 +36,8 @@ struct DeletedTopicOptions {
 };
 
 std::string RestoreLine(const Json::Value& restore) {
-  return "restoring " + Text(restore["topic"]) + ": " + Text(restore["offsets_left"]) + " of " +
-         Text(restore["offsets"]) + " offsets are left" +
-         (restore["problem"].isNull() ? "" : "; " + Text(restore["problem"]));
+  return std::format("restoring {}: {} of {} offsets are left{}", Text(restore["topic"]), Text(restore["offsets_left"]),
+                     Text(restore["offsets"]), restore["problem"].isNull() ? "" : "; " + Text(restore["problem"]));
 }
 
 int ListDeleted(const Globals& globals) {
@@ -107,7 +107,7 @@ int RestoreDeleted(const Globals& globals, const DeletedTopicOptions& options) {
                                 ? "\nits records are older than its former retention.ms, which pauses for at least an "
                                   "hour; raise it to keep them"
                                 : "";
-  return PrintOutcome(globals, out, "topic " + name + state + pause);
+  return PrintOutcome(globals, out, std::format("topic {}{}{}", name, state, pause));
 }
 
 int PurgeDeleted(const Globals& globals, const DeletedTopicOptions& options) {
@@ -117,7 +117,7 @@ int PurgeDeleted(const Globals& globals, const DeletedTopicOptions& options) {
   if (!topic["inherited_from"].isNull())
     fate += "; the tiered records from before the restore belong to cluster " + Text(topic["inherited_from"]) +
             ", and stay";
-  return PrintOutcome(globals, topic, "topic " + options.name + " purged; its objects " + fate);
+  return PrintOutcome(globals, topic, std::format("topic {} purged; its objects {}", options.name, fate));
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <format>
 #include <ranges>
 #include <set>
 #include <utility>
@@ -104,14 +105,15 @@ Result<metadata::ImagePtr> Catalog::ReadImage(const std::string& cluster_id) {
     return Error{ErrorCode::kInvalidArgument, "the snapshot sink holds several clusters: " + ids};
   const std::string id = cluster_id.empty() ? clusters.front().id : cluster_id;
   if (std::ranges::count(clusters, id, &ArchivedCluster::id) == 0)
-    return Error{ErrorCode::kNotFound, "the snapshot sink holds no cluster '" + id + "', but " + ids};
+    return Error{ErrorCode::kNotFound, std::format("the snapshot sink holds no cluster '{}', but {}", id, ids)};
   const auto bytes = ReadNewest(archive::MetadataPrefix(id), archive::ParsedKey::Kind::kImage);
   if (!bytes.ok()) return bytes.error();
   auto image = metadata::DecodeImage(*bytes);
   if (!image.ok()) return Naming(archive::MetadataPrefix(id), image.error());
   if ((*image)->cluster_version() >= metadata::kFullBackupVersion) clusters_with_receipts_.insert(id);
   if ((*image)->cluster_id() == id) return image;
-  return Error{ErrorCode::kCorrupt, "the metadata below " + id + " belongs to cluster " + (*image)->cluster_id()};
+  return Error{ErrorCode::kCorrupt,
+               std::format("the metadata below {} belongs to cluster {}", id, (*image)->cluster_id())};
 }
 
 Result<archive::Manifest> Catalog::ReadManifest(const std::string& cluster_id, GroupId group) {
@@ -221,8 +223,8 @@ Status Catalog::CheckListed(const std::string& cluster_id, GroupId group, const 
   const auto listed = objects_.find({key});
   if (listed == objects_.end()) return Error{ErrorCode::kNotFound, key + " is missing"};
   if (listed->bytes == chunk.object_bytes) return {};
-  return Error{ErrorCode::kCorrupt, key + " has " + std::to_string(listed->bytes) + " bytes instead of " +
-                                        std::to_string(chunk.object_bytes)};
+  return Error{ErrorCode::kCorrupt,
+               std::format("{} has {} bytes instead of {}", key, listed->bytes, chunk.object_bytes)};
 }
 
 Status Catalog::ReadChunk(const std::string& cluster_id, GroupId group, const archive::Chunk& chunk,

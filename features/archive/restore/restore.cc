@@ -2,6 +2,7 @@
 #include "features/archive/restore/restore.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "features/archive/restore/partition_restore.h"
@@ -90,8 +91,7 @@ Status RestoreTopic(Catalog& catalog, const metadata::MetadataImage& archived, c
     auto restored = RestorePartition(source, target);
     if (!restored.ok()) {
       const char* const hint = IsDamage(restored.error()) ? "; --restore-skip-damaged restores what follows" : "";
-      return Error{restored.error().code,
-                   topic.name + "-" + std::to_string(i) + ": " + restored.error().message + hint};
+      return Error{restored.error().code, std::format("{}-{}: {}{}", topic.name, i, restored.error().message, hint)};
     }
     restored->topic = topic.name;
     restored->partition = partition;

@@ -2,6 +2,7 @@
 #include "features/archive/restore/transaction_scan.h"
 
 #include <algorithm>
+#include <format>
 #include <functional>
 #include <string>
 #include <utility>
@@ -29,7 +30,7 @@ class TransactionScan {
       const Status read = ReadCoordinator(PartitionId(static_cast<int32_t>(i)), coordinators.partitions[i].group);
       if (read.ok()) continue;
       const char* const hint = IsDamage(read.error()) ? "; --restore-skip-damaged goes on without it" : "";
-      return Error{read.error().code, coordinators.name + "-" + std::to_string(i) + ": " + read.error().message + hint};
+      return Error{read.error().code, std::format("{}-{}: {}{}", coordinators.name, i, read.error().message, hint)};
     }
     const Result<WallTime> flushed = catalog_.ReadFlushTime(source_.cluster_id());
     if (!flushed.ok()) return flushed.error();

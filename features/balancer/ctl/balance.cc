@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `chronikctl balance` and `topic add-replicas`.
 #include <algorithm>
+#include <format>
 #include <iostream>
 #include <memory>
 #include <string>
@@ -113,8 +114,8 @@ int TopicAddReplicas(const Globals& globals, const BalanceOptions& options) {
     // The cluster may have answered an earlier request for two replicas with three.
     const int most = options.replication_factor == 2 ? 3 : options.replication_factor;
     if (const int current = ReplicationFactorOf(globals, options.topic); current > most) {
-      throw Failure(kFailed, "topic '" + options.topic + "' has " + std::to_string(current) + " replicas, more than " +
-                                 factor + "; `partitions move` removes replicas");
+      throw Failure(kFailed, std::format("topic '{}' has {} replicas, more than {}; `partitions move` removes replicas",
+                                         options.topic, current, factor));
     }
   }
   const Json::Value answer =
@@ -131,7 +132,8 @@ int TopicAddReplicas(const Globals& globals, const BalanceOptions& options) {
     return PrintOutcome(globals, answer, "the replicas are being added");
   }
   const std::string replicas = std::to_string(ReplicationFactorOf(globals, options.topic));
-  return PrintOutcome(globals, answer, "the replication factor of topic " + options.topic + " is " + replicas);
+  return PrintOutcome(globals, answer,
+                      std::format("the replication factor of topic {} is {}", options.topic, replicas));
 }
 
 void AddBalanceGroup(CLI::App* app, const LinePtr& line) {

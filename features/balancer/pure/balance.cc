@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <format>
 #include <functional>
 #include <iterator>
 #include <map>
@@ -88,7 +89,7 @@ class BalancePlanner {
   }
 
   void Report(const char* kind, size_t partitions, const std::string& what) {
-    if (partitions > 0) plan_.obstacles.push_back({kind, std::to_string(partitions) + " partitions " + what});
+    if (partitions > 0) plan_.obstacles.push_back({kind, std::format("{} partitions {}", partitions, what)});
   }
 
   void DescribeNodes() {
@@ -158,8 +159,8 @@ class BalancePlanner {
       Begin(*row, holders, MoveCause::kDisk);
     }
     Report("disk", stuck,
-           "have no room on node " + std::to_string(NodeAt(node).id.value) +
-               ", and are pinned or fit on no other node; add a disk or a node");
+           std::format("have no room on node {}, and are pinned or fit on no other node; add a disk or a node",
+                       NodeAt(node).id.value));
   }
 
   // Two replicas would be less available than one, so these topics go to three at once.
@@ -190,9 +191,9 @@ class BalancePlanner {
   bool IsCalm() {
     const auto absent = std::ranges::find(layout_.nodes(), Rule::kAbsent, &Layout::Node::excluded);
     if (absent != layout_.nodes().end()) {
-      plan_.obstacles.push_back({"waiting", "node " + std::to_string(absent->id.value) +
-                                                " is absent; counts are evened out once it works, is in maintenance, "
-                                                "or is dead (balancer.dead_node_timeout)"});
+      plan_.obstacles.push_back({"waiting", std::format("node {} is absent; counts are evened out once it works, is in "
+                                                        "maintenance, or is dead (balancer.dead_node_timeout)",
+                                                        absent->id.value)});
       return false;
     }
     if (!condition_.settled) plan_.obstacles.push_back({"waiting", "a node has just come or gone (balancer.delay)"});
@@ -228,9 +229,9 @@ class BalancePlanner {
       MoveToBest(*row, position, MoveCause::kDisk, [](Layout::Position) { return true; });
       if (is_done()) return;
     }
-    plan_.obstacles.push_back({"disk", "the disk of node " + std::to_string(node.id.value) + " is above " +
-                                           std::to_string(options_.disk_high_percent) +
-                                           " %, and no other node can take one of its replicas"});
+    plan_.obstacles.push_back(
+        {"disk", std::format("the disk of node {} is above {} %, and no other node can take one of its replicas",
+                             node.id.value, options_.disk_high_percent)});
   }
 
   // Among the nodes that are `wanted` and allowed, to one in the emptiest rack, and then with the fewest replicas.
@@ -288,10 +289,11 @@ class BalancePlanner {
     plan_.evening_out = wanted && (busy || spread > 1);
     if (!plan_.moves.empty() || (budget_ == 0 && wanted && spread > 1)) return;
     if (!busy && spread > 1) {
-      plan_.obstacles.push_back(wanted ? Uneven("replica", spread, "racks, disks, partition limits, ")
-                                       : model::Obstacle{"tolerated", "replica counts differ by " +
-                                                                          std::to_string(spread) +
-                                                                          ", which is too little to copy data for"});
+      plan_.obstacles.push_back(
+          wanted ? Uneven("replica", spread, "racks, disks, partition limits, ")
+                 : model::Obstacle{
+                       "tolerated",
+                       std::format("replica counts differ by {}, which is too little to copy data for", spread)});
     }
     EvenEachDatacenter(EvenLeaderCounts, kReordersPerPlan);
     const int64_t leaders = WidestSpread(&Layout::Node::preferred);
@@ -319,8 +321,11 @@ class BalancePlanner {
   }
 
   static model::Obstacle Uneven(const std::string& what, int64_t spread, const std::string& causes) {
-    return {"uneven", what + " counts differ by " + std::to_string(spread) + "; " + causes +
-                          "pins or replicas out of sync prevent a move, and `balance explain` tells which"};
+    return {
+        "uneven",
+        std::format(
+            "{} counts differ by {}; {}pins or replicas out of sync prevent a move, and `balance explain` tells which",
+            what, spread, causes)};
   }
 
   const metadata::MetadataImage& image_;
@@ -344,20 +349,20 @@ Result<std::vector<model::MoveReport>> PlanMoreReplicas(const metadata::Metadata
                                                         const model::BalancerOptions& options,
                                                         const metadata::Topic& topic, size_t replicas) {
   if (std::ranges::all_of(topic.partitions, [&](const auto& p) { return p.replicas.size() > replicas; })) {
-    return Error{ErrorCode::kInvalidReplicationFactor, "topic '" + topic.name + "' has more than " +
-                                                           std::to_string(replicas) +
-                                                           " replicas; `partitions move` can take some away"};
+    return Error{ErrorCode::kInvalidReplicationFactor,
+                 std::format("topic '{}' has more than {} replicas; `partitions move` can take some away", topic.name,
+                             replicas)};
   }
   Layout layout(image, condition, options);
   std::vector<model::MoveReport> moves;
   for (Layout::Row& row : layout.rows()) {
     if (layout.topics()[row.topic] != &topic || row.partition->replicas.size() >= replicas) continue;
-    const std::string name = "partition " + topic.name + "-" + std::to_string(layout.NumberOf(row).value);
+    const std::string name = std::format("partition {}-{}", topic.name, layout.NumberOf(row).value);
     if (row.state == PartitionState::kLeaderless) return Error{ErrorCode::kLeaderNotAvailable, name + " has no leader"};
     Holders holders = CopyHolders(layout, row);
     if (!GrowTo(image, layout, row, replicas, holders)) {
-      return Error{ErrorCode::kInvalidReplicationFactor, "only " + std::to_string(holders.size()) + " nodes can hold " +
-                                                             name + " now, not " + std::to_string(replicas)};
+      return Error{ErrorCode::kInvalidReplicationFactor,
+                   std::format("only {} nodes can hold {} now, not {}", holders.size(), name, replicas)};
     }
     moves.push_back(layout.Assign(row, holders, MoveCause::kAddReplicas));
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Puts the rules of layout.h into words, for one partition.
 #include <algorithm>
+#include <format>
 #include <string>
 
 #include "features/balancer/pure/balance.h"
@@ -26,7 +27,7 @@ std::string TextOf(Rule rule, const Layout::Node& node) {
     case Rule::kMaintenance: return "it is in maintenance";
     case Rule::kDead: return "it has been down for longer than balancer.dead_node_timeout";
     case Rule::kAbsent: return "it is down, starting or stopping";
-    case Rule::kPartitionLimit: return "it has " + std::to_string(node.replicas) + " replicas (broker.max_partitions)";
+    case Rule::kPartitionLimit: return std::format("it has {} replicas (broker.max_partitions)", node.replicas);
     case Rule::kDisk: return "its disk would be too close to balancer.disk_high_percent";
     case Rule::kStorageClass: return "it has no working store of the topic's storage.class";
     case Rule::kRack: return "the partition would be in fewer racks";
@@ -44,8 +45,8 @@ model::Obstacle JudgeTarget(const Layout& layout, const Layout::Row& row, Layout
   });
   if (const Rule rule = layout.WhyNot(row, from, to); rule != Rule::kNone) return {NameOf(rule), TextOf(rule, target)};
   const Layout::Node& source = layout.nodes()[from];
-  const std::string counts = "it has " + std::to_string(target.replicas) + " replicas, and node " +
-                             std::to_string(source.id.value) + " has " + std::to_string(source.replicas);
+  const std::string counts =
+      std::format("it has {} replicas, and node {} has {}", target.replicas, source.id.value, source.replicas);
   if (target.replicas + 2 > source.replicas) return {"no_gain", counts + ": a move would not even them out"};
   return {"eligible", counts};
 }

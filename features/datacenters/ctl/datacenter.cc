@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // chronikctl datacenter: the status of a stretched cluster, a planned switch, and a failover.
+#include <format>
 #include <iomanip>
 #include <iostream>
 #include <memory>
@@ -58,8 +59,8 @@ bool AwaitSteady(const Globals& globals, const Waiting& waiting, Json::Value& st
     status = GetAdmin(globals, kDatacentersPath);
     if (status["state"] == "off") throw Failure(kFailed, "the cluster does not span datacenters");
     if (status["state"] == "steady" && status["led_away"].asUInt64() == 0) return true;
-    const std::string progress = Text(status["state"]) + "; partitions to move: " + Text(status["misplaced"]) +
-                                 ", to lead at home: " + Text(status["led_away"]);
+    const std::string progress = std::format("{}; partitions to move: {}, to lead at home: {}", Text(status["state"]),
+                                             Text(status["misplaced"]), Text(status["led_away"]));
     if (std::exchange(told, progress) != progress) std::cerr << progress << "\n";
     return false;
   });
@@ -96,8 +97,8 @@ int DatacenterFailover(const Globals& globals, const DatacenterOptions& options)
   });
   if (!finished) throw Failure(kNotInTime, "the failover has not finished; repeat the command to continue it");
   if (answer.status != 200) ThrowRefused(answer);
-  std::string text = "datacenter " + Text(answer.body["primary"]) + " is the primary; nodes " +
-                     Text(answer.body["given_up"]) + " are given up";
+  std::string text = std::format("datacenter {} is the primary; nodes {} are given up", Text(answer.body["primary"]),
+                                 Text(answer.body["given_up"]));
   const bool lost = answer.body["lost"].asUInt64() > 0;
   if (lost) text += "; " + Text(answer.body["lost"]) + " partitions have no surviving replica, and stay offline";
   PrintOutcome(globals, answer.body, text);

@@ -2,6 +2,7 @@
 #include "features/datacenters/pure/datacenter_plan.h"
 
 #include <algorithm>
+#include <format>
 #include <iterator>
 #include <map>
 #include <tuple>
@@ -33,13 +34,13 @@ void PlanStretch(const MetadataImage& image, const model::DatacenterOptions& opt
   const std::vector<Broker> brokers = image.Brokers();
   const auto lowest = std::ranges::find_if(brokers, metadata::IsUsable);
   for (const Broker& broker : brokers) {
-    const std::string node = "node " + std::to_string(broker.id.value);
+    const std::string node = std::format("node {}", broker.id.value);
     if (broker.datacenter.empty()) {
       plan.obstacles.push_back({"no_datacenter", node + " is in no datacenter; set cluster.datacenters.local"});
     } else if (metadata::IsUsable(broker) && broker.wanted_mode != lowest->wanted_mode) {
-      plan.obstacles.push_back({"modes_differ", node + " has replication_mode = " + NameOf(broker.wanted_mode) +
-                                                    ", and node " + std::to_string(lowest->id.value) + " has " +
-                                                    NameOf(lowest->wanted_mode)});
+      plan.obstacles.push_back(
+          {"modes_differ", std::format("{} has replication_mode = {}, and node {} has {}", node,
+                                       NameOf(broker.wanted_mode), lowest->id.value, NameOf(lowest->wanted_mode))});
     }
   }
   if (lowest == brokers.end()) return;
@@ -69,8 +70,9 @@ class MovePlanner {
       if (!row.draining) PlanRow(row, homes[row.topic], plan);
     }
     if (plan.blocked == 0) return;
-    plan.obstacles.push_back({"no_target", std::to_string(plan.blocked) +
-                                               " partitions wait for a leader, or for a working node in a datacenter"});
+    plan.obstacles.push_back(
+        {"no_target",
+         std::format("{} partitions wait for a leader, or for a working node in a datacenter", plan.blocked)});
   }
 
  private:
@@ -207,8 +209,9 @@ Status CheckSwitch(const MetadataImage& image, const ClusterCondition& condition
     return broker.datacenter == primary && !broker.leaving && StateOf(condition, broker.id) != NodeState::kWorking;
   });
   if (down == brokers.end()) return {};
-  return Error{ErrorCode::kNotEnoughReplicas, "node " + std::to_string(down->id.value) + " of datacenter '" + primary +
-                                                  "' does not work; start or decommission it first"};
+  return Error{
+      ErrorCode::kNotEnoughReplicas,
+      std::format("node {} of datacenter '{}' does not work; start or decommission it first", down->id.value, primary)};
 }
 
 }  // namespace chronik::planner

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `chronikctl client` and `chronikctl event`.
+#include <format>
 #include <memory>
 #include <string>
 #include <vector>
@@ -28,8 +29,8 @@ std::string OptionalParameter(const std::string& name, const std::string& value)
 
 int PrintClients(const Globals& globals, const DiagnosticOptions& options, const std::string& rows) {
   const std::string target =
-      "/v1/" + rows + "?limit=" + std::to_string(options.limit) + OptionalParameter("sort", options.sort) +
-      OptionalParameter("principal", options.principal) + OptionalParameter("client_id", options.client_id);
+      std::format("/v1/{}?limit={}{}{}{}", rows, options.limit, OptionalParameter("sort", options.sort),
+                  OptionalParameter("principal", options.principal), OptionalParameter("client_id", options.client_id));
   using Column = std::pair<std::string, std::string>;
   const std::vector<Column> columns = {
       {"NODE", "node"},
@@ -49,8 +50,9 @@ int PrintClients(const Globals& globals, const DiagnosticOptions& options, const
 }
 
 int PrintEvents(const Globals& globals, const DiagnosticOptions& options) {
-  const std::string target = "/v1/events?limit=" + std::to_string(options.limit) +
-                             OptionalParameter("about", options.about) + OptionalParameter("subject", options.subject);
+  const std::string target =
+      std::format("/v1/events?limit={}{}{}", options.limit, OptionalParameter("about", options.about),
+                  OptionalParameter("subject", options.subject));
   return PrintNodeListing(globals, {.target = target,
                                     .rows = "events",
                                     .columns = {{"TIME", "time"},

@@ -2,6 +2,7 @@
 #include "features/diagnostics/node/diagnostics_service.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "features/diagnostics/node/refusals.h"
@@ -18,7 +19,7 @@ namespace {
 constexpr size_t kKeptMin = 16;
 constexpr size_t kKeptMax = 2000;
 
-std::string InMilliseconds(Duration time) { return std::to_string(time / std::chrono::milliseconds(1)) + " ms"; }
+std::string InMilliseconds(Duration time) { return std::format("{} ms", time / std::chrono::milliseconds(1)); }
 
 std::string_view ClientIdOf(const api::Call& call) {
   return call.header.client_id ? std::string_view(*call.header.client_id).substr(0, ClientTable::kNameBytesMax) : "";
@@ -99,26 +100,26 @@ bool DiagnosticsService::WaitsByDesign(int16_t key) const {
 }
 
 std::string DiagnosticsService::Describe(const api::Call& call, const api::Answer& answer, Duration served) const {
-  std::string text = ApiName(call.header.api_key) + " v" + std::to_string(call.version());
+  std::string text = std::format("{} v{}", ApiName(call.header.api_key), call.version());
   if (const auto& slowest = call.times.slowest) {
     if (const metadata::TopicPtr topic = call.broker.cluster.image()->FindTopic(slowest->topic))
-      text += " to " + topic->name + "-" + std::to_string(slowest->partition.value);
+      text += std::format(" to {}-{}", topic->name, slowest->partition.value);
   }
   text += " took " + InMilliseconds(call.origin.queued + served);
   for (const Stage& stage : StagesOf(call, served)) {
     if (stage.time >= std::chrono::milliseconds(1))
-      text += std::string(", ") + stage.name + " " + InMilliseconds(stage.time);
+      text += std::format(", {} {}", stage.name, InMilliseconds(stage.time));
   }
   if (call.times.long_poll > Duration(0)) text += ", long poll up to " + InMilliseconds(call.times.long_poll);
   if (answer.throttled > Duration(0)) text += ", throttled for " + InMilliseconds(answer.throttled);
   for (const int16_t code : answer.errors)
     text.append("; ").append(protocol::KafkaErrorName(static_cast<protocol::KafkaError>(code)));
-  return text + "; " + call.session.principal() + " at " + call.origin.peer;
+  return std::format("{}; {} at {}", text, call.session.principal(), call.origin.peer);
 }
 
 std::string DiagnosticsService::ApiName(int16_t key) const {
   if (const api::ApiEntry* const api = rows_.Find(key)) return std::string(api->name);
-  return key == protocol::ChronikAdminRequest::kApiKey ? "ChronikAdmin" : "key " + std::to_string(key);
+  return key == protocol::ChronikAdminRequest::kApiKey ? "ChronikAdmin" : std::format("key {}", key);
 }
 
 void DiagnosticsService::Collect(List list, Callback<std::vector<std::vector<ClientRow>>> done) {

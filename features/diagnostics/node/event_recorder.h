@@ -2,6 +2,7 @@
 // The process's sink of events. It keeps, counts and logs them. Thread-safe.
 #pragma once
 
+#include <format>
 #include <map>
 #include <mutex>
 #include <utility>
@@ -44,8 +45,9 @@ class EventRecorder final : public EventSink {
 
  private:
   static std::string LineOf(const Event& event) {
-    return Printable(std::string(event.kind.about) + " '" + event.subject.substr(0, EventLog::kSubjectBytesMax) +
-                     "': " + event.kind.name + ": " + event.text.substr(0, EventLog::kTextBytesMax));
+    return Printable(std::format("{} '{}': {}: {}", event.kind.about,
+                                 event.subject.substr(0, EventLog::kSubjectBytesMax), event.kind.name,
+                                 event.text.substr(0, EventLog::kTextBytesMax)));
   }
 
   const Clock& clock_;

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <charconv>
+#include <format>
 #include <memory>
 #include <string>
 #include <utility>
@@ -29,7 +30,7 @@ std::string LabelText(std::string_view name, std::string_view value) {
 // Collects the samples as lines of Prometheus' text format.
 struct MetricLines {
   void Add(const std::string& suffix, const std::string& labels, double value) {
-    lines.append(family + suffix + (labels.empty() ? "" : "{" + labels + "}") + " " + NumberText(value));
+    lines.append(std::format("{}{}{} {}", family, suffix, labels.empty() ? "" : "{" + labels + "}", NumberText(value)));
   }
 
   void AddSample(const chr_sample& sample) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/diagnostics/node/refusals.h"
 
+#include <format>
 #include <string>
 
 #include "kernel/protocol/errors.h"
@@ -10,7 +11,7 @@ namespace {
 
 using protocol::KafkaError;
 
-std::string MillisecondsText(Duration time) { return std::to_string(time / std::chrono::milliseconds(1)) + " ms"; }
+std::string MillisecondsText(Duration time) { return std::format("{} ms", time / std::chrono::milliseconds(1)); }
 
 // Validators record their own events.
 bool RefusesRecords(KafkaError error, const std::string& message) {
@@ -25,12 +26,11 @@ bool RefusesRecords(KafkaError error, const std::string& message) {
 std::string LimitOfCoordinator(KafkaError error, const model::Settings& settings) {
   switch (error) {
     case KafkaError::kInvalidSessionTimeout:
-      return "session.timeout.ms must be from " + MillisecondsText(settings.groups.min_session_timeout) + " to " +
-             MillisecondsText(settings.groups.max_session_timeout) +
-             " (groups.min_session_timeout, groups.max_session_timeout)";
+      return std::format(
+          "session.timeout.ms must be from {} to {} (groups.min_session_timeout, groups.max_session_timeout)",
+          MillisecondsText(settings.groups.min_session_timeout), MillisecondsText(settings.groups.max_session_timeout));
     case KafkaError::kOffsetMetadataTooLarge:
-      return "the metadata of an offset may have " + std::to_string(settings.groups.max_offset_metadata_bytes) +
-             " bytes";
+      return std::format("the metadata of an offset may have {} bytes", settings.groups.max_offset_metadata_bytes);
     case KafkaError::kInvalidTransactionTimeout:
       return "transaction.timeout.ms may be at most " + MillisecondsText(settings.transactions.max_timeout) +
              " (transactions.max_timeout)";
@@ -56,8 +56,8 @@ std::optional<Event> RefusalOf(const api::Call& call, const api::Answer& answer,
   const auto event = [&](const char* about, KafkaError error, const std::string& why) {
     return Event{{about, "refused"},
                  subject.name,
-                 "client '" + std::string(client_id) + "', " + call.session.principal() + " at " +
-                     call.session.address() + ": " + std::string(protocol::KafkaErrorName(error)) + ": " + why};
+                 std::format("client '{}', {} at {}: {}: {}", client_id, call.session.principal(),
+                             call.session.address(), protocol::KafkaErrorName(error), why)};
   };
   if (subject.error != 0) {
     const auto error = static_cast<KafkaError>(subject.error);

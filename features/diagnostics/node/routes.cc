@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <format>
 #include <functional>
 #include <map>
 #include <set>
@@ -25,7 +26,7 @@ Result<size_t> LimitOf(const Query& query) {
   const auto limit = static_cast<size_t>(metadata::ParseConfigInteger(query.at("limit")).value_or(0));
   if (limit >= 1 && limit <= kListedRowsMax) return limit;
   return Error{ErrorCode::kInvalidArgument,
-               "limit must be 1 to " + std::to_string(kListedRowsMax) + ", not '" + Printable(query.at("limit")) + "'"};
+               std::format("limit must be 1 to {}, not '{}'", kListedRowsMax, Printable(query.at("limit")))};
 }
 
 Json::Value RenderEvent(const EventLog::Entry& entry) {

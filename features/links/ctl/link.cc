@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/links/ctl/link.h"
 
+#include <format>
 #include <map>
 #include <memory>
 #include <optional>
@@ -62,8 +63,8 @@ int SurveySource(const Globals& globals, const std::string& action, const LinkCo
   const bool fine = survey["problems"].empty();
   const std::string verdict = action == "create" ? "is created" : fine ? "can be created" : "cannot be created";
   PrintOutcome(globals, survey,
-               "topics: " + Text(survey["topics"]) + "\ngroups: " + Text(survey["groups"]) + "\n" +
-                   RemarkLines(survey) + "link '" + command.name + "' " + verdict);
+               std::format("topics: {}\ngroups: {}\n{}link '{}' {}", Text(survey["topics"]), Text(survey["groups"]),
+                           RemarkLines(survey), command.name, verdict));
   return fine ? kOk : kFailed;
 }
 
@@ -78,8 +79,8 @@ void AnnounceUncopied(const Globals& globals, const LinkCommand& command) {
   AnnounceLoss("the records and group offsets that link '" + command.name + "' has not copied, and open transactions");
   for (const Json::Value& topic : link["topics"]) {
     if (!IsChosenTopic(command.topics, topic) || topic["phase"] == "promoted") continue;
-    AnnounceLoss(Text(topic["name"]) + ": " + (topic["lag"].isNull() ? "an unknown number of" : Text(topic["lag"])) +
-                 " offsets, and what the source has taken since it last answered");
+    AnnounceLoss(std::format("{}: {} offsets, and what the source has taken since it last answered",
+                             Text(topic["name"]), topic["lag"].isNull() ? "an unknown number of" : Text(topic["lag"])));
   }
 }
 

@@ -2,6 +2,7 @@
 #include "features/links/ctl/link_cursor.h"
 
 #include <cstring>
+#include <format>
 #include <string>
 
 #include "tools/ctl/waiting.h"
@@ -10,13 +11,13 @@ namespace chronik::ctl {
 namespace {
 
 std::string WithLength(const void* data, size_t size) {
-  return data == nullptr ? "-" : std::to_string(size) + ":" + std::string(static_cast<const char*>(data), size);
+  return data == nullptr ? "-" : std::format("{}:{}", size, std::string(static_cast<const char*>(data), size));
 }
 
 ComparedRecord ToCompared(const rd_kafka_message_t& message) {
   ComparedRecord record{
       message.offset, WithLength(message.key, message.key_len), message.payload == nullptr,
-      std::to_string(rd_kafka_message_timestamp(&message, nullptr)) + " " + WithLength(message.payload, message.len)};
+      std::format("{} {}", rd_kafka_message_timestamp(&message, nullptr), WithLength(message.payload, message.len))};
   rd_kafka_headers_t* headers = nullptr;
   if (rd_kafka_message_headers(&message, &headers) != RD_KAFKA_RESP_ERR_NO_ERROR) return record;
   const char* name = nullptr;
@@ -72,7 +73,7 @@ ComparedLog LinkCursor::Start(int64_t offset) {
 
 std::optional<ComparedRecord> LinkCursor::Next() {
   message_.reset(rd_kafka_consume(topic_.get(), partition_.second, timeout_s_ * 1000));
-  if (!message_) throw Failure(kNotReachable, "no record came for " + std::to_string(timeout_s_) + " s");
+  if (!message_) throw Failure(kNotReachable, std::format("no record came for {} s", timeout_s_));
   if (message_->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) return std::nullopt;
   Check(message_->err);
   return ToCompared(*message_);

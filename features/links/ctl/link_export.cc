@@ -2,6 +2,7 @@
 #include "features/links/ctl/link_export.h"
 
 #include <algorithm>
+#include <format>
 #include <iostream>
 #include <optional>
 
@@ -61,7 +62,7 @@ bool ExportTopic(const LinkSide& source, const LinkSide& here, const std::string
   };
   uint64_t records = 0;
   for (const TopicPartition& partition : source.cluster.Partitions(name)) {
-    const std::string subject = name + "-" + std::to_string(partition.second);
+    const std::string subject = std::format("{}-{}", name, partition.second);
     try {
       const int64_t cut = topic["cuts"][partition.second].asInt64();
       const bool diverged = HasDiverged(source, here, partition, cut);
@@ -91,9 +92,9 @@ LeftBehind VisitLeftBehind(const LinkSide& source, const LinkSide& here, const T
   LinkCursor theirs(source.reader, partition, source.globals.timeout_s);
   const auto [start, end] = theirs.Bounds();
   const auto note = [&left](const std::string& reason) { left.unread += (left.unread.empty() ? "" : "; ") + reason; };
-  if (start > cut) note("the source has deleted offsets " + std::to_string(cut) + " to " + std::to_string(start - 1));
+  if (start > cut) note(std::format("the source has deleted offsets {} to {}", cut, start - 1));
   if (end < high_watermark)
-    note("an open transaction at the source holds back the records from offset " + std::to_string(end));
+    note(std::format("an open transaction at the source holds back the records from offset {}", end));
 
   const bool exists = partition.second < here.PartitionCount(partition.first);
   const int64_t from = std::max(start, cut);
@@ -116,7 +117,7 @@ LeftBehind VisitLeftBehind(const LinkSide& source, const LinkSide& here, const T
   }
   // The cursor passes deleted records as it passes markers and compacted ones.
   if (first_gap < end && first_gap < theirs.Bounds().first)
-    note("the source has deleted records from offset " + std::to_string(first_gap) + " while they were read");
+    note(std::format("the source has deleted records from offset {} while they were read", first_gap));
   return left;
 }
 

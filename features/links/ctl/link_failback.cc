@@ -2,6 +2,7 @@
 #include "features/links/ctl/link_failback.h"
 
 #include <algorithm>
+#include <format>
 #include <set>
 #include <string>
 
@@ -19,8 +20,11 @@ void RefuseRunningConsumers(const KafkaCluster& cluster, const Json::Value& topi
       const auto read =
           std::ranges::find_if(member.assigned, [&](const auto& one) { return ListsName(topics, one.first); });
       if (read == member.assigned.end()) continue;
-      throw Failure(kFailed, "group '" + Text(group.id) + "' still reads topic '" + read->first +
-                                 "' here, and would skip records after the failback; stop its consumers");
+      throw Failure(
+          kFailed,
+          std::format(
+              "group '{}' still reads topic '{}' here, and would skip records after the failback; stop its consumers",
+              Text(group.id), read->first));
     }
   }
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <format>
 #include <functional>
 #include <string>
 #include <utility>
@@ -55,7 +56,7 @@ OffsetsByGroup TryToReadGroups(const KafkaCluster& cluster, const GroupFilter& w
   for (const int32_t broker : cluster.Brokers()) {
     const auto listed =
         Ask<protocol::ListGroupsResponse>(cluster.At(broker), protocol::ListGroupsRequest{}, kListGroupsVersion);
-    CheckKafka(listed.error_code, "the groups of node " + std::to_string(broker));
+    CheckKafka(listed.error_code, std::format("the groups of node {}", broker));
     Globals coordinator = cluster.At(broker);
     coordinator.timeout_s += static_cast<int>(listed.groups.size() / 2);  // the timeout covers the whole connection
     AskBroker(coordinator, [&](client::KafkaConnection& connection) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/links/ctl/link_sides.h"
 
+#include <format>
+
 #include "features/links/ctl/link_cursor.h"
 #include "features/links/ctl/link_status.h"
 #include "kernel/base/regular_expression.h"
@@ -35,14 +37,15 @@ Globals SourceOptions(const Globals& globals, const Json::Value& link, const Lin
     return true;
   });
   if (link["source_cluster"] != found)
-    throw Failure(kFailed, "the cluster at " + source.bootstrap + " is " + found + ", but the link's source is " +
-                               link["source_cluster"].asString());
+    throw Failure(kFailed, std::format("the cluster at {} is {}, but the link's source is {}", source.bootstrap, found,
+                                       link["source_cluster"].asString()));
   return source;
 }
 
 bool MatchesLinkPattern(const Json::Value& pattern, const std::string& name) {
   const auto compiled = CompileExpression(pattern.asString());
-  if (!compiled.ok()) throw Failure(kFailed, "pattern '" + pattern.asString() + "': " + compiled.error().message);
+  if (!compiled.ok())
+    throw Failure(kFailed, std::format("pattern '{}': {}", pattern.asString(), compiled.error().message));
   return pattern != "" && MatchesAll(*compiled, name);
 }
 

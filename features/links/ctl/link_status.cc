@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <iostream>
 #include <map>
 #include <utility>
@@ -29,10 +30,10 @@ Json::Value GetLinks(const Globals& globals, const std::string& name) {
 std::string GroupOffsetLines(const Json::Value& link) {
   if (!link.isMember("offsets_lag_ms") || link["state"] == "ended" || link["patterns"]["groups"] == "") return "";
   const Json::Value& age = link["offsets_lag_ms"];
-  std::string lines = "group offsets: " + Text(link["name"]) + ": " +
-                      (age.isNull() ? "of unknown age" : std::to_string(age.asInt64() / 1000) + " s old") + "\n";
+  std::string lines = std::format("group offsets: {}: {}\n", Text(link["name"]),
+                                  age.isNull() ? "of unknown age" : std::format("{} s old", age.asInt64() / 1000));
   if (!link["moved_groups"].empty())
-    lines += "moved groups: " + Text(link["name"]) + ": " + Text(link["moved_groups"]) + "\n";
+    lines += std::format("moved groups: {}: {}\n", Text(link["name"]), Text(link["moved_groups"]));
   return lines;
 }
 
@@ -44,7 +45,7 @@ void PrintLinks(const Globals& globals, const Json::Value& answer) {
     const auto add = [&](const Json::Value& row, const std::string& topic, const char* state) {
       table.Add({Text(link["name"]), topic, Text(row[state]), Text(row["offsets"]), Text(row["lag"]),
                  Text(row["lag_seconds"]), Text(row["seconds_left"])});
-      if (!row["cuts"].empty()) facts += "cuts: " + topic + ": " + Text(row["cuts"]) + "\n";
+      if (!row["cuts"].empty()) facts += std::format("cuts: {}: {}\n", topic, Text(row["cuts"]));
       remarks += RemarkLines(row, Text(row["name"]) + ": ");
     };
     facts += GroupOffsetLines(link);
@@ -77,7 +78,7 @@ bool HasReadSource(const Json::Value& link, int64_t elapsed_ms) {
 }
 
 void TellAwaited(size_t topics, std::string& told) {
-  const std::string text = topics > 0 ? "topics to wait for: " + std::to_string(topics)
+  const std::string text = topics > 0 ? std::format("topics to wait for: {}", topics)
                                       : "waiting for the source's topics, configs and group offsets";
   if (std::exchange(told, text) != text) std::cerr << text << "\n";
 }
@@ -107,8 +108,8 @@ bool IsChosenTopic(const std::vector<std::string>& chosen, const Json::Value& to
 
 std::string RemarkLines(const Json::Value& subject, const std::string& prefix) {
   std::string lines;
-  for (const Json::Value& text : subject["problems"]) lines += "problem: " + prefix + Text(text) + "\n";
-  for (const Json::Value& text : subject["notes"]) lines += "note: " + prefix + Text(text) + "\n";
+  for (const Json::Value& text : subject["problems"]) lines += std::format("problem: {}{}\n", prefix, Text(text));
+  for (const Json::Value& text : subject["notes"]) lines += std::format("note: {}{}\n", prefix, Text(text));
   return lines;
 }
 

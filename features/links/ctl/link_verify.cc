@@ -2,6 +2,7 @@
 #include "features/links/ctl/link_verify.h"
 
 #include <algorithm>
+#include <format>
 #include <iostream>
 #include <map>
 #include <set>
@@ -36,9 +37,8 @@ StableEnds ReadSourceEnds(const KafkaCluster& source, const std::set<std::string
   StableEnds ends = ReadStableEnds(source, topics);
   for (const auto& [partition, end] : ends) {
     if (high_watermarks.contains(partition) && end < high_watermarks.at(partition))
-      Warn(partition.first + "-" + std::to_string(partition.second) +
-           " has an open transaction at the source, so the " + "records from offset " + std::to_string(end) +
-           " may not be compared");
+      Warn(std::format("{}-{} has an open transaction at the source, so the records from offset {} may not be compared",
+                       partition.first, partition.second, end));
   }
   return ends;
 }
@@ -77,8 +77,8 @@ class LinkVerifier {
     const bool promoted = topic["phase"] == "promoted";
     const int32_t theirs = source_.PartitionCount(name);
     if (promoted && !named && (theirs == 0 || topic["cuts"].empty())) {
-      answer_["notes"].append("promoted topic '" + name + "' is not compared: " +
-                              (theirs == 0 ? "the source does not have it" : "its cuts are unknown"));
+      answer_["notes"].append(std::format("promoted topic '{}' is not compared: {}", name,
+                                          theirs == 0 ? "the source does not have it" : "its cuts are unknown"));
       return;
     }
     for (const Json::Value& note : topic["notes"]) answer_["notes"].append(name + ": " + note.asString());
@@ -156,7 +156,8 @@ class LinkVerifier {
       const LeftBehind left = VisitLeftBehind(source_, here_, partition, cut.asInt64(), [](const auto&) {});
       row["left_behind"] = Json::UInt64{left.records};
       if (left.records > 0)
-        NoteDifference(row, "the cut at offset " + Text(cut) + " left " + Text(row["left_behind"]) + " records behind");
+        NoteDifference(row,
+                       std::format("the cut at offset {} left {} records behind", Text(cut), Text(row["left_behind"])));
       NoteDifference(row, left.unread);
     } catch (const Failure& failure) {
       AddText(row, NoteFailure(failure));
@@ -180,7 +181,7 @@ class LinkVerifier {
     row["equal_records"] = Json::UInt64{result.equal};
     NoteDifference(row, result.difference);
     if (scope_ == Scope::kAll && cut.isNull() && end < goal)
-      NoteDifference(row, "the copy ends at offset " + std::to_string(end) + ", the source at " + std::to_string(goal));
+      NoteDifference(row, std::format("the copy ends at offset {}, the source at {}", end, goal));
   }
 
   static void AddText(Json::Value& row, const std::string& text) {

@@ -2,6 +2,7 @@
 #include "features/links/node/link_routes.h"
 
 #include <algorithm>
+#include <format>
 #include <string>
 #include <vector>
 
@@ -67,16 +68,17 @@ Json::Value RenderLinkedTopic(const metadata::Topic& topic, const link::Reports&
     total.Add(report);
     if (report.stuck) out["stuck"] = true;
     if (report.kept_before >= Offset(0))
-      out["notes"].append("partition " + std::to_string(i) + ": keeps the records before offset " +
-                          std::to_string(report.kept_before.value) + ", which the source has deleted or lost" +
-                          (CheckUnprotected(topic).ok() ? "" : "; they stay while the topic has deletion.protection"));
+      out["notes"].append(
+          std::format("partition {}: keeps the records before offset {}, which the source has deleted or lost{}", i,
+                      report.kept_before.value,
+                      CheckUnprotected(topic).ok() ? "" : "; they stay while the topic has deletion.protection"));
     if (report.missed > 0)
-      out["notes"].append("partition " + std::to_string(i) + ": the source deleted " + std::to_string(report.missed) +
-                          " offsets before they were copied");
+      out["notes"].append(
+          std::format("partition {}: the source deleted {} offsets before they were copied", i, report.missed));
     std::string problem = report.problem;
     if (problem.empty() && settings.link == metadata::LinkPhase::kDraining && !report.drained && report.lag == 0)
       problem = "waits until the source has no new records and no open transaction";
-    if (!problem.empty()) out["problems"].append("partition " + std::to_string(i) + ": " + problem);
+    if (!problem.empty()) out["problems"].append(std::format("partition {}: {}", i, problem));
   }
   progress.Render(out);
   return out;
@@ -98,8 +100,8 @@ Json::Value RenderLink(const metadata::Link& link, link::Overview& overview) {
   out["notes"] = TextList(overview.reports.remarks[link.name].notes);
   for (const auto& [id, left] : link::LeftBehindBy(*overview.image, link.name)) {
     const int64_t offsets = link::OffsetsLeftIn(*left, overview.reports);
-    out["notes"].append("topic '" + left->name + "' has " + (offsets < 0 ? "the" : std::to_string(offsets)) +
-                        " offsets that the failback has not taken over");
+    out["notes"].append(std::format("topic '{}' has {} offsets that the failback has not taken over", left->name,
+                                    offsets < 0 ? "the" : std::to_string(offsets)));
   }
   const link::RoundReport& round = overview.reports.rounds[link.name];
   out["failback"] = link.failback;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/links/pure/acl_plan.h"
 
+#include <format>
 #include <utility>
 
 #include "kernel/metadata/link_claims.h"
@@ -16,7 +17,7 @@ constexpr size_t kAclsPerCommand = 200;
 bool IsAboutCluster(const metadata::Acl& acl) { return acl.resource.type == metadata::ResourceType::kCluster; }
 
 std::string SubjectOf(const metadata::Acl& acl) {
-  return "an ACL of " + acl.principal + " on '" + acl.resource.name + "'";
+  return std::format("an ACL of {} on '{}'", acl.principal, acl.resource.name);
 }
 
 // The ACLs of `all` that are not in `except`, in portions that fit a command.
@@ -36,7 +37,7 @@ bool PlanAcls(const Round& round, Plan& plan) {
   std::vector<std::string>& notes = plan.remarks.notes;
   std::set<metadata::Acl> wanted = round.catalog.acls;
   if (const size_t count = std::erase_if(wanted, IsAboutCluster))
-    notes.push_back(std::to_string(count) + " ACLs on the cluster itself are not copied");
+    notes.push_back(std::format("{} ACLs on the cluster itself are not copied", count));
   std::erase_if(wanted, [&](const metadata::Acl& acl) {
     const Status fits = metadata::CheckLongNames(metadata::ChangeAcls{{acl}, {}});
     if (!fits.ok()) plan.remarks.problems.push_back(SubjectOf(acl) + " is not copied: " + fits.error().message);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/links/pure/batches.h"
 
+#include <format>
 #include <string>
 
 #include "kernel/base/async.h"
@@ -30,7 +31,7 @@ Status CheckBatch(const records::BatchView& batch, Offset from, Offset end, size
   const int32_t delta = batch.last_offset_delta();
   if (base < Offset(0) || delta < 0 || delta == INT32_MAX || delta >= end - base ||
       (batch.record_count() == 0 ? batch.last_offset() : base) < from)
-    return Damaged("its base offset " + std::to_string(base.value) + " does not fit");
+    return Damaged(std::format("its base offset {} does not fit", base.value));
   if (batch.record_count() == 0) return {};
   if ((batch.is_transactional() && !batch.has_producer_id()) || (batch.is_control() && !batch.is_transactional()))
     return Damaged("it belongs to no transaction");
@@ -55,8 +56,8 @@ Result<std::vector<Bytes>> CheckBatches(const Bytes& fetched, Offset from, Offse
     const auto batch = records::BatchView::Parse(rest);
     const Status sound = batch.ok() ? CheckBatch(*batch, from, end, decompressed_bytes_max) : batch.error();
     if (!sound.ok())
-      return Error{sound.error().code, "the source's batch at offset " + std::to_string(from.value) +
-                                           " cannot be copied: " + sound.error().message};
+      return Error{sound.error().code, std::format("the source's batch at offset {} cannot be copied: {}", from.value,
+                                                   sound.error().message)};
     batches.push_back(fetched.Slice(fetched.size() - rest.size(), batch->size()));
     rest = rest.subspan(batch->size());
     from = batch->next_offset();

@@ -2,6 +2,7 @@
 #include "features/links/pure/copy.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "features/links/pure/batches.h"
@@ -70,7 +71,7 @@ Result<std::vector<Entry>> Copy::OnFetched(const LocalLog& log, const Fetched& f
   log_ = log;
   if (fetched.error) return *fetched.error;
   if (log.state && log.state->diverged && fetched.start >= log.end)
-    return Truncated("has since deleted all offsets before " + std::to_string(log.end.value));
+    return Truncated(std::format("has since deleted all offsets before {}", log.end.value));
   if (log.state && log.state->diverged && log.state->epoch < 0 && log.state->last_batch == 0)
     return Truncated("the copy has neither a leader epoch nor a whole last batch to compare");
   if (!log.state && log.end > Offset(0))
@@ -95,7 +96,7 @@ Result<std::vector<Entry>> Copy::OnFetched(const LocalLog& log, const Fetched& f
   if (!batches.ok()) return batches.error();
   if (batches->empty() && fetched.comes_first && asked_.offset < std::min(known_end, fetched.end))
     return Error{ErrorCode::kCorruptMessage,
-                 "the source sends no whole batch at offset " + std::to_string(asked_.offset.value)};
+                 std::format("the source sends no whole batch at offset {}", asked_.offset.value)};
   CHRONIK_RETURN_IF_ERROR(CheckTombstones(*batches, now));
   const bool too_many = batches->size() == kBatchesPerFetch;
   max_bytes_ = too_many ? static_cast<uint32_t>(batches->back().data() - batches->front().data())
@@ -202,14 +203,12 @@ Status Copy::CheckSourceRange(const Fetched& fetched) {
   source_behind_ = fetched.end < log_.end;
   source_ahead_ = fetched.end > log_.end;
   if (source_behind_) {
-    const std::string ends =
-        "ends at " + std::to_string(fetched.end.value) + ", while the copy ends at " + std::to_string(log_.end.value);
+    const std::string ends = std::format("ends at {}, while the copy ends at {}", fetched.end.value, log_.end.value);
     return asked_.exact_end ? Truncated(ends) : Error{ErrorCode::kNotLeader, "the source's leader " + ends};
   }
   if (fetched.start < Offset(0) || fetched.end < fetched.start || fetched.end - log_.end > kLagMax)
-    return Error{ErrorCode::kCorruptMessage, "the source reports impossible offsets, " +
-                                                 std::to_string(fetched.start.value) + " to " +
-                                                 std::to_string(fetched.end.value)};
+    return Error{ErrorCode::kCorruptMessage, std::format("the source reports impossible offsets, {} to {}",
+                                                         fetched.start.value, fetched.end.value)};
   return {};
 }
 
@@ -217,13 +216,13 @@ Status Copy::Confirm(const Fetched& fetched) {
   const auto batch = records::BatchView::Parse(fetched.batches);
   if (batch.ok() ? !batch->crc_matches() : fetched.comes_first && !fetched.batches.empty())
     return Error{ErrorCode::kCorruptMessage,
-                 "the source's batch at offset " + std::to_string(asked_.offset.value) + " is damaged"};
+                 std::format("the source's batch at offset {} is damaged", asked_.offset.value)};
   const uint32_t found = batch.ok() && batch->base_offset() < log_.end ? Fingerprint(*batch) : 0;
   if (found != 0 && log_.state && !HasFingerprint(*batch, log_.state->last_batch))
-    return Truncated("has another record at offset " + std::to_string(asked_.offset.value));
+    return Truncated(std::format("has another record at offset {}", asked_.offset.value));
   const bool answered = batch.ok() || fetched.comes_first || fetched.start >= log_.end;
   if (answered && found == 0 && log_.state && log_.state->diverged)
-    return Truncated("has since compacted offset " + std::to_string(asked_.offset.value));
+    return Truncated(std::format("has since compacted offset {}", asked_.offset.value));
   confirmed_ = watched_ = answered;
   if (!answered) confirm_bytes_ = std::min(4 * confirm_bytes_, kFetchBytesMax);
   quiet_ = false;
@@ -248,9 +247,10 @@ Status Copy::CheckTombstones(const std::vector<Bytes>& batches, WallTime now) co
   Offset whole_end = log_.end;
   for (const Bytes& batch : batches) whole_end = whole_end + ViewOf(batch).record_count();
   if (batches.empty() || whole_end == ViewOf(batches.back()).next_offset()) return {};
-  return Error{ErrorCode::kPolicyViolation, "the copy is behind by more than delete.retention.ms, " +
-                                                std::to_string(log_.settings.delete_retention_ms) +
-                                                ", so the source may have removed tombstones or markers that it lacks"};
+  return Error{ErrorCode::kPolicyViolation,
+               std::format("the copy is behind by more than delete.retention.ms, {}, so the source may have removed "
+                           "tombstones or markers that it lacks",
+                           log_.settings.delete_retention_ms)};
 }
 
 // The source has deleted the records between the log's end and `first`.

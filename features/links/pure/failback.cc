@@ -2,6 +2,7 @@
 #include "features/links/pure/failback.h"
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/metadata/deletion_guard.h"
 #include "kernel/metadata/link_claims.h"
@@ -15,7 +16,7 @@ constexpr size_t kNameSuffixBytesMax = 20;
 std::string FreeName(const metadata::MetadataImage& image, const std::string& name) {
   const std::string stem = name.substr(0, metadata::kMaxTopicNameBytes - kNameSuffixBytesMax) + ".left-behind";
   std::string free = stem;
-  for (int number = 2; image.FindTopic(free); ++number) free = stem + "-" + std::to_string(number);
+  for (int number = 2; image.FindTopic(free); ++number) free = std::format("{}-{}", stem, number);
   return free;
 }
 
@@ -31,10 +32,10 @@ void AddCuts(const metadata::Topic& old, const Catalog::Topic& source, model::Ne
   const bool seeds = CanSeed(old, source) && !cuts.empty();
   for (metadata::Cut& cut : cuts) cut.last_batch = seeds ? cut.last_batch : 0;
   copy.link_configs.merge(ConfigsOfCuts(cuts));
-  plan.remarks.notes.push_back("topic '" + old.name + "' fails back: " +
-                               (seeds ? "only new records are fetched, and those after the cut go to '"
-                                      : "it is fetched whole, and its present records go to '") +
-                               copy.link_configs.at(metadata::kSeedNameConfig) + "'");
+  plan.remarks.notes.push_back(std::format("topic '{}' fails back: {}{}'", old.name,
+                                           seeds ? "only new records are fetched, and those after the cut go to '"
+                                                 : "it is fetched whole, and its present records go to '",
+                                           copy.link_configs.at(metadata::kSeedNameConfig)));
 }
 
 bool CanTakeReplicas(const metadata::MetadataImage& image, const std::vector<NodeId>& nodes) {

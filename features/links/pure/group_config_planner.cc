@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/links/pure/group_config_planner.h"
 
+#include <format>
 #include <optional>
 #include <utility>
 
@@ -10,7 +11,7 @@ namespace chronik::link {
 namespace {
 
 void NoteUncopied(const std::string& group, const std::string& config, const std::string& why, Plan& plan) {
-  plan.remarks.notes.push_back("group '" + group + "': " + config + " is not copied: " + why);
+  plan.remarks.notes.push_back(std::format("group '{}': {} is not copied: {}", group, config, why));
 }
 
 std::set<std::string> CopiedTopicsOf(const Catalog& catalog, const std::string& group, const CopiedTopics& topics) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <utility>
 
 namespace chronik::link {
@@ -94,14 +95,14 @@ std::vector<std::string> OffsetPlanner::Notes() const {
   std::vector<std::string> notes;
   for (const auto& [name, known] : groups_) {
     const auto note = [&notes, &group = name](const std::string& fact) {
-      notes.push_back("group '" + group + "' has offsets of its own here, " + fact +
-                      "; to copy them again, delete them here");
+      notes.push_back(
+          std::format("group '{}' has offsets of its own here, {}; to copy them again, delete them here", group, fact));
     };
     // The reply only counts the partitions that have moved. With so many commits, one must be in such a partition.
     const bool runs_at_source =
         known.reply.own > 0 && known.committed_since.size() + known.reply.own > known.partitions;
     if (known.reply.behind > 0) {
-      note("which are behind the source's in " + std::to_string(known.reply.behind) + " partitions");
+      note(std::format("which are behind the source's in {} partitions", known.reply.behind));
     } else if (runs_at_source) {
       note("but still commits at the source, and would skip the records in between");
     }

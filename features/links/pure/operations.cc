@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/links/pure/operations.h"
 
+#include <format>
+
 #include "features/links/pure/planner.h"
 #include "kernel/base/regular_expression.h"
 #include "kernel/metadata/client_wire.h"
@@ -17,7 +19,7 @@ metadata::Command ToState(const metadata::Link& link, metadata::LinkState state)
 }
 
 Error NotNow(const metadata::Link& link, const std::string& why) {
-  return {ErrorCode::kPolicyViolation, "link '" + link.name + "' " + why};
+  return {ErrorCode::kPolicyViolation, std::format("link '{}' {}", link.name, why)};
 }
 
 Result<Commands> PlanPromotion(const metadata::Link& link, const Operation& operation,
@@ -31,7 +33,7 @@ Result<Commands> PlanPromotion(const metadata::Link& link, const Operation& oper
   for (const std::string& name : operation.topics) {
     const metadata::TopicPtr topic = image.FindTopic(name);
     if (!topic || metadata::TopicLinkOf(topic->configs).link != link.name)
-      return Error{ErrorCode::kUnknownTopic, "link '" + link.name + "' has no topic '" + name + "'"};
+      return Error{ErrorCode::kUnknownTopic, std::format("link '{}' has no topic '{}'", link.name, name)};
     commands.emplace_back(
         metadata::SetLinkPhase(topic->id, at_once ? metadata::LinkPhase::kSealing : metadata::LinkPhase::kDraining));
   }
@@ -46,7 +48,7 @@ Status PlanReturns(const metadata::Link& link, const Operation& operation, const
   for (const std::string& name : operation.topics) {
     if (image.FindTopic(name)) return NotNow(link, "copies topic '" + name + "' anew only once it is deleted here");
     if (OwnerOfName(image, link.name, name) == metadata::Owner::kNone)
-      return Error{ErrorCode::kUnknownTopic, "link '" + link.name + "' had no topic '" + name + "'"};
+      return Error{ErrorCode::kUnknownTopic, std::format("link '{}' had no topic '{}'", link.name, name)};
     claims.topics[name] = metadata::Owner::kLink;
   }
   metadata::Link released = link;
@@ -69,7 +71,7 @@ Status CheckLinkSettings(const metadata::Link& link) {
   if (link.topics.empty()) return invalid("a link needs a pattern for its topics");
   for (const std::string& pattern : {link.topics, link.exclude, link.groups}) {
     if (const auto compiled = CompileExpression(pattern); !compiled.ok())
-      return invalid("pattern '" + pattern + "': " + compiled.error().message);
+      return invalid(std::format("pattern '{}': {}", pattern, compiled.error().message));
   }
   return metadata::CheckStorable(metadata::CreateLink(link));
 }
@@ -77,7 +79,7 @@ Status CheckLinkSettings(const metadata::Link& link) {
 Status CheckNewLink(const metadata::Link& link, const metadata::MetadataImage& image) {
   CHRONIK_RETURN_IF_ERROR(CheckLinkSettings(link));
   if (image.clients().links.size() >= kLinksMax)
-    return NotNow(link, "is one too many: a cluster has at most " + std::to_string(kLinksMax));
+    return NotNow(link, std::format("is one too many: a cluster has at most {}", kLinksMax));
   return metadata::CheckLinkChange(image.clients().links.Find(link.name), metadata::CreateLink(link));
 }
 

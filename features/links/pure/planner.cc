@@ -2,6 +2,7 @@
 #include "features/links/pure/planner.h"
 
 #include <algorithm>
+#include <format>
 #include <set>
 #include <utility>
 
@@ -54,7 +55,7 @@ bool FollowTopic(const Round& round, const metadata::Topic& local, const Catalog
   if (const Status fits = metadata::CheckTiering(metadata::ChangedConfigs(local.configs, change), true); fits.ok()) {
     plan.commands.emplace_back(std::move(change));
   } else {
-    plan.remarks.problems.push_back("topic '" + local.name + "': " + fits.error().message);
+    plan.remarks.problems.push_back(std::format("topic '{}': {}", local.name, fits.error().message));
   }
   return false;
 }
@@ -73,10 +74,10 @@ TopicSurvey PlanTopics(const Round& round, Plan& plan) {
       Succeed(round, left, source, plan.topics.emplace_back(NewCopy(round, name, source, plan)), plan);
       plan.arriving.insert(name);
     } else if (own.link != round.link.name) {
-      plan.remarks.problems.push_back(
-          "topic '" + name + "' exists here already" +
-          (round.link.failback ? ", and the source's is no promoted copy of it; delete or exclude it"
-                               : "; delete or exclude it, or if the source took it over from here, say --failback"));
+      plan.remarks.problems.push_back(std::format(
+          "topic '{}' exists here already{}", name,
+          round.link.failback ? ", and the source's is no promoted copy of it; delete or exclude it"
+                              : "; delete or exclude it, or if the source took it over from here, say --failback"));
       plan.stuck.insert(name);
     } else if (IsCopied(own.phase) && own.source_id == source.id) {
       survey.copied[name] = local;
@@ -94,8 +95,8 @@ void PlanMissing(const Round& round, TopicSurvey& survey, Plan& plan) {
   const std::set<std::string> moved = metadata::MovedTopics(round.image, round.link.name);
   for (const std::string& name : catalog.unread_topics) {
     if (moved.contains(name)) continue;
-    plan.remarks.problems.push_back("topic '" + name + "' cannot be described at the source; " +
-                                    "allow `describe_configs` there, or exclude the topic");
+    plan.remarks.problems.push_back(std::format(
+        "topic '{}' cannot be described at the source; allow `describe_configs` there, or exclude the topic", name));
     survey.unsettled.insert(name);
   }
   for (const metadata::TopicPtr& topic : TopicsOf(round.image, round.link.name)) {
@@ -105,8 +106,8 @@ void PlanMissing(const Round& round, TopicSurvey& survey, Plan& plan) {
     const char* const why = catalog.topics.contains(topic->name)
                                 ? "was replaced or restored at the source; delete it here to copy it again"
                                 : "is gone at the source, or no longer selected; delete it here";
-    plan.remarks.problems.push_back("topic '" + topic->name + "' " + why +
-                                    ", or promote it with --topic and --accept-loss");
+    plan.remarks.problems.push_back(
+        std::format("topic '{}' {}, or promote it with --topic and --accept-loss", topic->name, why));
   }
   metadata::ChangeClaims freed{round.link.name};
   for (const auto& [name, owner] : metadata::ClaimsOf(round.image, round.link.name).topics) {

@@ -2,6 +2,7 @@
 #include "features/links/pure/topic_configs.h"
 
 #include <algorithm>
+#include <format>
 #include <string_view>
 
 #include "kernel/metadata/config_value.h"
@@ -39,7 +40,7 @@ metadata::SetTopicConfigs FollowConfigs(const std::string& name, const Catalog::
     if (metadata::IsClusterConfig(key) || !metadata::CheckTopicConfig(key, config.value).ok()) {
       if (!config.is_default &&
           (known == nullptr || !metadata::SameConfigValue(*known, config.value, known->default_value)))
-        notes.push_back("topic '" + name + "': " + key + "=" + config.value + " is not copied");
+        notes.push_back(std::format("topic '{}': {}={} is not copied", name, key, config.value));
     } else if (config.is_default && std::ranges::count(kAlwaysCopied, key) == 0 &&
                metadata::SettingsOf({{key, config.value}}, defaults) == defaults) {
       if (local.contains(key)) change.remove.push_back(key);
@@ -57,8 +58,8 @@ metadata::SetTopicConfigs FollowConfigs(const std::string& name, const Catalog::
   }
   const metadata::TopicSettings settings = metadata::SettingsOf(metadata::ChangedConfigs(local, change));
   if (settings.compact && settings.delete_retention_ms < kShortTombstoneLifeMs)
-    notes.push_back("topic '" + name + "': the copy must not fall behind by more than delete.retention.ms=" +
-                    std::to_string(settings.delete_retention_ms));
+    notes.push_back(std::format("topic '{}': the copy must not fall behind by more than delete.retention.ms={}", name,
+                                settings.delete_retention_ms));
   return change;
 }
 

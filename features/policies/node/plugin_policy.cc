@@ -2,6 +2,7 @@
 #include "features/policies/node/plugin_policy.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <utility>
 #include <vector>
@@ -93,7 +94,7 @@ Ruling PluginPolicy::Judge(const controller::TopicChange& change) {
   Ruling worst;
   for (const auto& [defaults, node] : distinct) {
     Ruling ruling = Ask(change, defaults.first, defaults.second);
-    if (distinct.size() > 1) ruling.rule += " (with the defaults of broker " + std::to_string(node.value) + ")";
+    if (distinct.size() > 1) ruling.rule += std::format(" (with the defaults of broker {})", node.value);
     if (ruling.kind > worst.kind) worst = std::move(ruling);
   }
   return worst;

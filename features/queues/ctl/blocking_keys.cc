@@ -2,6 +2,7 @@
 #include "features/queues/ctl/blocking_keys.h"
 
 #include <algorithm>
+#include <format>
 #include <functional>
 #include <optional>
 #include <set>
@@ -42,7 +43,7 @@ Json::Value NameBlockingKeys(const Globals& globals, const KafkaCluster& cluster
       if (!unreadable.contains(topic)) key = ReadKey(globals, cluster, row);
     } catch (const Failure& failure) {
       unreadable.insert(topic);
-      Warn("the keys of topic '" + topic + "' are not shown: " + failure.what());
+      Warn(std::format("the keys of topic '{}' are not shown: {}", topic, failure.what()));
     }
     PutBytes(&row, "key", key);
     named.append(row);

@@ -2,6 +2,7 @@
 #include "features/queues/ctl/dead_letters.h"
 
 #include <algorithm>
+#include <format>
 #include <functional>
 #include <iostream>
 #include <map>
@@ -80,7 +81,7 @@ void PrintLetter(const Globals& globals, const DeadLetter& letter) {
 
 std::string DeadLetterTopicOf(const Globals& globals, const std::string& group) {
   std::string topic = ReadQueueConfigs(globals, group)[kDeadLetterTopicConfig];
-  if (topic.empty()) throw Failure(kNotFound, "queue '" + group + "' has no " + kDeadLetterTopicConfig);
+  if (topic.empty()) throw Failure(kNotFound, std::format("queue '{}' has no {}", group, kDeadLetterTopicConfig));
   return topic;
 }
 
@@ -101,14 +102,14 @@ void ReadLetters(const Globals& globals, const std::string& group, const std::st
   int64_t strangers = 0;
   for (const auto& [partition, end] : ends) {
     if (redriven.contains(partition) && redriven[partition] < starts[partition])
-      Warn("offsets " + std::to_string(redriven[partition]) + " to " + std::to_string(starts[partition] - 1) + " of " +
-           topic + "-" + std::to_string(partition.second) + " were deleted before a redrive read them");
+      Warn(std::format("offsets {} to {} of {}-{} were deleted before a redrive read them", redriven[partition],
+                       starts[partition] - 1, topic, partition.second));
     for (int64_t next = std::max(starts[partition], redriven[partition]); next < end;) {
       LetterPage page{partition, next, next, {}};
       RecordPage read =
           Needing("read", [&] { return FetchRecords(globals, cluster, page.partition, next, kLetterPageBytes); });
       if (read.next == next)
-        throw Failure(kFailed, "offset " + std::to_string(next) + " of '" + topic + "' was deleted meanwhile");
+        throw Failure(kFailed, std::format("offset {} of '{}' was deleted meanwhile", next, topic));
       page.next = next = std::min(read.next, end);
       for (OwnedRecord& record : read.records) {
         if (record.offset >= end) break;
@@ -118,8 +119,7 @@ void ReadLetters(const Globals& globals, const std::string& group, const std::st
       visit(page);
     }
   }
-  if (strangers > 0)
-    Warn(std::to_string(strangers) + " records of '" + topic + "' are no dead letters, and are left out");
+  if (strangers > 0) Warn(std::format("{} records of '{}' are no dead letters, and are left out", strangers, topic));
 }
 
 int QueueDeadLetters(const Globals& globals, const std::string& group, bool all) {

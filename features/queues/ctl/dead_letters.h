@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <format>
 #include <functional>
 #include <string>
 #include <vector>
@@ -19,9 +20,7 @@ struct DeadLetter {
   std::string reason;
   int64_t offset = 0;  // of the letter
 
-  std::string place() const {
-    return Printable(source.first) + "-" + std::to_string(source.second) + "@" + std::to_string(job.offset);
-  }
+  std::string place() const { return std::format("{}-{}@{}", Printable(source.first), source.second, job.offset); }
 };
 
 struct LetterPage {

@@ -2,6 +2,7 @@
 #include "features/queues/ctl/queue_checks.h"
 
 #include <algorithm>
+#include <format>
 #include <iostream>
 #include <set>
 
@@ -42,8 +43,10 @@ void WarnOfRetention(const Globals& globals, const std::string& topic, int64_t w
     const ConfigValues configs = ReadTopicConfigs(globals, topic);
     const int64_t retention = metadata::ParseConfigInteger(ValueIn(configs, "retention.ms")).value_or(-1);
     if (retention < 0 || wait_ms <= retention || !HasPolicy(configs, "delete")) return;
-    WarnOperator("the delay and all pauses take " + std::to_string(wait_ms) + " ms, but topic '" + topic +
-                 "' has retention.ms=" + std::to_string(retention) + ", so jobs can be deleted while they wait");
+    WarnOperator(
+        std::format("the delay and all pauses take {} ms, but topic '{}' has retention.ms={}, so jobs can be deleted "
+                    "while they wait",
+                    wait_ms, topic, retention));
   } catch (const Failure& failure) {
     WarnOperator(std::string("retention.ms is not checked: ") + failure.what());
   }
@@ -54,7 +57,8 @@ void WarnOfLetterTopic(const Globals& globals, const std::string& topic) {
   const std::string effect = ", so no job can be given up; `queue create --dead-letters` prepares it";
   try {
     const ConfigValues configs = ReadTopicConfigs(globals, topic);
-    if (!AcceptsLetters(configs)) WarnOperator(subject + " lacks " + metadata::kDeadLetterOptIn + "=true" + effect);
+    if (!AcceptsLetters(configs))
+      WarnOperator(std::format("{} lacks {}=true{}", subject, metadata::kDeadLetterOptIn, effect));
     if (HasPolicy(configs, "compact"))
       WarnOperator(subject + " is compacted, so the letters of jobs with the same key replace each other");
   } catch (const Failure& failure) {

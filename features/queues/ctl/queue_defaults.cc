@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/queues/ctl/queue_defaults.h"
 
+#include <format>
+
 #include "features/queues/ctl/queue_checks.h"
 #include "features/queues/ctl/rights.h"
 #include "features/queues/pure/share_config.h"
@@ -31,7 +33,7 @@ ConfigValues BareGroupDefaults() {
 void RefuseForeignLetterTopic(const Globals& globals, const std::string& letter_topic, const std::string& remedy) {
   const bool exists = Needing("describe", [&] { return TopicExists(KafkaCluster(globals), letter_topic); });
   if (exists && !AcceptsLetters(ReadTopicConfigs(globals, letter_topic)))
-    throw Failure(kFailed, "topic '" + letter_topic + "' exists, and takes no dead letters; " + remedy);
+    throw Failure(kFailed, std::format("topic '{}' exists, and takes no dead letters; {}", letter_topic, remedy));
 }
 
 }  // namespace chronik::ctl

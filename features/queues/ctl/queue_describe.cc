@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/queues/ctl/queue_describe.h"
 
+#include <format>
 #include <functional>
 #include <iostream>
 
@@ -61,7 +62,7 @@ int TryQueueDescribe(const Globals& globals, const std::string& id, const KafkaC
     row["client_id"] = member.client_id;
     row["host"] = member.host;
     row["partitions"] = Json::Value(Json::arrayValue);
-    for (const auto& [topic, number] : member.assigned) row["partitions"].append(topic + "-" + std::to_string(number));
+    for (const auto& [topic, number] : member.assigned) row["partitions"].append(std::format("{}-{}", topic, number));
     members.Add({member.id, member.client_id, member.host, Text(row["partitions"])});
   }
   if (out["partitions"].empty())

@@ -2,6 +2,7 @@
 #include "features/queues/ctl/queue_kind.h"
 
 #include <algorithm>
+#include <format>
 #include <optional>
 #include <set>
 
@@ -109,7 +110,7 @@ void PlanQueueTopics(const KafkaCluster& cluster, const QueueEntry& queue, const
   }
   for (const std::string& linked : LinkedTopics(globals, current)) current.erase(linked);
   for (const std::string& topic : current) {
-    const std::string progress = "the progress of " + object + " in " + ObjectName("topic", topic);
+    const std::string progress = std::format("the progress of {} in {}", object, ObjectName("topic", topic));
     if (!plan.Resets(ManagedQueue(name), "its progress in " + ObjectName("topic", topic))) continue;
     RequirePrunable(globals, name);
     plan.Add(Plan::Verb::kDelete, progress, "", [&globals, name, topic] { DeleteOffsets(globals, name, topic); });
@@ -167,7 +168,8 @@ std::string UseOfQueue(const Globals& globals, const std::string& name, const st
   });
   if (has_workers) return "it has workers";
   const TopicUses uses = FindWrittenTopics(globals, topics);
-  return uses.empty() ? "" : "it reads " + ObjectName("topic", uses.begin()->first) + ": " + uses.begin()->second;
+  return uses.empty() ? ""
+                      : std::format("it reads {}: {}", ObjectName("topic", uses.begin()->first), uses.begin()->second);
 }
 
 void PruneQueue(const std::string& name, const std::set<std::string>& topics, Plan& plan) {
@@ -218,8 +220,8 @@ void SpareTopicsOfQueues(Plan& plan) {
     }
     for (const std::string& topic : topics) {
       if (plan.Deletes(ObjectName("topic", topic)))
-        throw Failure(kFailed, "--prune cannot delete " + ObjectName("topic", topic) + ": " +
-                                   ObjectName("queue", group.id) + " uses it");
+        throw Failure(kFailed, std::format("--prune cannot delete {}: {} uses it", ObjectName("topic", topic),
+                                           ObjectName("queue", group.id)));
     }
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/queues/ctl/queue_lifecycle.h"
 
+#include <format>
 #include <map>
 #include <set>
 
@@ -26,8 +27,8 @@ QueueConfigChanges RequestedConfigs(const NewQueueOptions& options) {
   if (options.dead_letter_topic.empty()) return changes;
   const auto& topic = changes.try_emplace(kDeadLetterTopicConfig, options.dead_letter_topic).first->second;
   if (topic != options.dead_letter_topic)
-    throw Failure(kUsage, "--dead-letters '" + options.dead_letter_topic + "' contradicts --set " +
-                              kDeadLetterTopicConfig + "=" + topic.value_or(""));
+    throw Failure(kUsage, std::format("--dead-letters '{}' contradicts --set {}={}", options.dead_letter_topic,
+                                      kDeadLetterTopicConfig, topic.value_or("")));
   changes.try_emplace("errors.deadletterqueue.copy.record.enable", "true");
   return changes;
 }
@@ -49,8 +50,8 @@ void PrepareTopics(const Globals& globals, const NewQueueOptions& options, bool 
                      validate_only);
   } else if (const auto count = std::ssize(cluster.Partitions(options.topic));
              options.partitions > 0 && options.partitions != count) {
-    throw Failure(kFailed, "topic '" + options.topic + "' exists with " + std::to_string(count) +
-                               " partitions, not --partitions " + std::to_string(options.partitions));
+    throw Failure(kFailed, std::format("topic '{}' exists with {} partitions, not --partitions {}", options.topic,
+                                       count, options.partitions));
   }
 
   const std::string& letters = options.dead_letter_topic;
@@ -85,15 +86,15 @@ void CreateLetterTopic(const Globals& globals, const std::string& topic, bool va
 void CheckStart(const Globals& globals, const std::string& group, const NewQueueOptions& options) {
   WithCurrentLeaders(globals, [&](const KafkaCluster& cluster) {
     if (const auto known = FindQueueIfAny(cluster, group); known && !MembersOf(cluster, *known).empty())
-      throw Failure(kFailed, "queue '" + group + "' has workers; stop them to add topic '" + options.topic + "'");
+      throw Failure(kFailed, std::format("queue '{}' has workers; stop them to add topic '{}'", group, options.topic));
     const int64_t offset = metadata::ParseConfigInteger(options.from).value_or(0);
     if (offset == 0) return kOk;
     std::map<TopicPartition, int64_t> ends = {{{options.topic, 0}, 0}};
     if (cluster.HasTopic(options.topic)) ends = ResolvePosition(cluster, cluster.Partitions(options.topic), "", "end");
     for (const auto& [partition, end] : ends) {
       if (offset > end)
-        throw Failure(kFailed, "--from " + options.from + " is beyond the end of " + options.topic + "-" +
-                                   std::to_string(partition.second) + ", which is " + std::to_string(end));
+        throw Failure(kFailed, std::format("--from {} is beyond the end of {}-{}, which is {}", options.from,
+                                           options.topic, partition.second, end));
     }
     return kOk;
   });

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <iostream>
 #include <map>
 #include <optional>
@@ -153,8 +154,8 @@ void Redrive::Send(std::span<const DeadLetter> letters) {
   try {
     Advance(letters.back().offset + 1);
   } catch (const Failure& failure) {
-    throw Failure(failure.code, std::string(failure.what()) + "; the next run may repeat the last " +
-                                    std::to_string(letters.size()) + " jobs");
+    throw Failure(failure.code,
+                  std::format("{}; the next run may repeat the last {} jobs", failure.what(), letters.size()));
   }
 }
 
@@ -184,7 +185,7 @@ void Redrive::Report(bool complete) const {
   out["jobs"] = jobs_;
   out["skipped"] = skipped_;
   std::string text = std::to_string(jobs_) + (options_.execute ? " jobs sent back" : " jobs to send back");
-  if (skipped_ != 0) text += ", " + std::to_string(skipped_) + " skipped";
+  if (skipped_ != 0) text += std::format(", {} skipped", skipped_);
   if (complete && !options_.execute) text += "; --execute does it";
   PrintOutcome(globals_, out, text);
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <exception>
+#include <format>
 #include <functional>
 #include <iostream>
 #include <random>
@@ -55,7 +56,7 @@ void RedriveLock::Join() {
   join.group_id = group_;
   join.session_timeout_ms = join.rebalance_timeout_ms = session_s_ * 1000;
   join.protocol_type = "redrive";
-  join.protocols.push_back({std::to_string(random()) + "-" + std::to_string(random()), {}});
+  join.protocols.push_back({std::format("{}-{}", random(), random()), {}});
   AtCoordinator([&](Globals at) {
     at.timeout_s = session_s_;  // the response waits for groups.initial_rebalance_delay
     auto joined = Ask<protocol::JoinGroupResponse>(at, join);

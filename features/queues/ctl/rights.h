@@ -2,6 +2,7 @@
 // Kafka's denials do not name the operation, so the commands of queues add it.
 #pragma once
 
+#include <format>
 #include <string>
 
 #include "tools/ctl/kafka_cluster.h"
@@ -14,7 +15,7 @@ auto Needing(const std::string& operation, const Request& request) {
   try {
     return request();
   } catch (const AccessDenied& denied) {
-    throw Failure(kFailed, std::string(denied.what()) + "; this needs the operation '" + operation + "' on it");
+    throw Failure(kFailed, std::format("{}; this needs the operation '{}' on it", denied.what(), operation));
   }
 }
 

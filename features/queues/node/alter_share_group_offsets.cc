@@ -2,6 +2,8 @@
 // AlterShareGroupOffsets (key 91, KIP-932): sets the start offsets of a share group without members, which may be new.
 
 #include "kernel/protocol/generated/alter_share_group_offsets.h"
+#include <format>
+
 #include "features/queues/node/apis.h"
 #include "features/queues/node/share_call.h"
 #include "kernel/api/group_call.h"
@@ -30,7 +32,7 @@ void HandleAlterShareGroupOffsets(CallPtr call) {
     response.error_code = ToCode(reply.error);
     for (const auto& [key, start] : starts) {
       const auto& [topic, partition] = key;
-      asked->access.NotePart(what, PartitionLabel(topic, partition) + "=" + std::to_string(start.value),
+      asked->access.NotePart(what, std::format("{}={}", PartitionLabel(topic, partition), start.value),
                              response.error_code);
     }
     if (response.error_code != 0) response.responses.clear();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/queues/node/share_call.h"
 
+#include <format>
 #include <utility>
 
 #include "features/queues/pure/share_config.h"
@@ -14,7 +15,7 @@ void ShareCall::AddBatch(const Partition& partition, int64_t first, int64_t last
   std::vector<share::Acknowledgement>& ranges = ranges_[partition];
   const auto refuse = [&](const char* why) {
     acknowledged_[partition] = {ToCode(ErrorCode::kInvalidArgument),
-                                "offsets " + std::to_string(first) + " to " + std::to_string(last) + why};
+                                std::format("offsets {} to {}{}", first, last, why)};
   };
   if (first < (ranges.empty() ? 0 : ranges.back().end.value) || last < first || last == INT64_MAX)
     return refuse(" are out of order");

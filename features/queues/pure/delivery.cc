@@ -2,6 +2,7 @@
 #include "features/queues/pure/delivery.h"
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/base/invariant.h"
 #include "kernel/base/mutation.h"
@@ -156,8 +157,10 @@ Status Delivery::CheckHeld(Holder holder, const Acknowledgement& range) const {
        at < range.end && span != spans_.end() && span->holder == holder; ++span)
     at = span->end;
   if (at >= range.end) return {};
-  return Error{ErrorCode::kInvalidRecordState, "the member does not hold offset " + std::to_string(at.value) +
-                                                   "; a lock ends with its time, its session, or a change of leader"};
+  return Error{
+      ErrorCode::kInvalidRecordState,
+      std::format("the member does not hold offset {}; a lock ends with its time, its session, or a change of leader",
+                  at.value)};
 }
 
 Status Delivery::Acknowledge(Holder holder, std::span<const Acknowledgement> acknowledgements, Instant now) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <utility>
 
 #include "kernel/metadata/config_value.h"
@@ -133,7 +134,7 @@ bool IsShareConfig(std::string_view name) { return std::ranges::count(kShareKeys
 
 Status CheckShareConfig(std::string_view name, std::string_view value) {
   const auto refuse = [&](const char* why) {
-    return Error{ErrorCode::kInvalidConfig, std::string(name) + " cannot be '" + std::string(value) + "': " + why};
+    return Error{ErrorCode::kInvalidConfig, std::format("{} cannot be '{}': {}", name, value, why)};
   };
   if (name == kResetKey.name && value != "latest" && !ParseStartAge(value))
     return refuse("it is latest, earliest, or an age such as by_duration:P1DT12H");

@@ -3,6 +3,7 @@
 #include "kernel/base/invariant.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <set>
 #include <utility>
@@ -152,7 +153,7 @@ std::optional<ShareProtocol::BeatReply> ShareProtocol::Refusal(const ShareGroupH
     return ShareRefusal(kCoordinatorNotAvailable, "nothing can be written now");
   if (!known && state.members.size() >= core_.options.max_share_group_size)
     return ShareRefusal(kGroupMaxSizeReached,
-                        "a share group has at most " + std::to_string(state.members.size()) + " members");
+                        std::format("a share group has at most {} members", state.members.size()));
   const size_t bytes = state.bytes + BytesOf(request.member, after) - (known ? BytesOf(request.member, before) : 0);
   if (bytes > core_.options.max_group_bytes / 4 || !core_.MayGrow(state.bytes, bytes))
     return ShareRefusal(kGroupMaxSizeReached, "the group's members take too much memory (broker.memory_budget)");
@@ -201,7 +202,8 @@ ShareProtocol::BeatReply ShareProtocol::KeepAlive(const ShareGroupHeartbeat& req
   const auto refused =
       std::ranges::find_if(member.topics, [&](const std::string& topic) { return runtime.refusals.contains(topic); });
   if (refused != member.topics.end())
-    return ShareRefusal(GroupError::kGroupMaxSizeReached, "topic '" + *refused + "': " + runtime.refusals.at(*refused));
+    return ShareRefusal(GroupError::kGroupMaxSizeReached,
+                        std::format("topic '{}': {}", *refused, runtime.refusals.at(*refused)));
   if (runtime.starting) reply.heartbeat_interval = kIntervalWhileStarting;
   const auto pause = std::chrono::ceil<Milliseconds>(PauseForMove(state, request.member, core_.now.mono));
   const bool pauses = pause > Milliseconds(0);

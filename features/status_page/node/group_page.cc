@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <format>
 #include <functional>
 #include <utility>
 #include <vector>
@@ -62,8 +63,8 @@ Html MissedLines(const model::GroupReport& group) {
   Html lines;
   for (const model::TopicLag& lag : group.topics) {
     if (lag.missed > 0)
-      lines +=
-          Html::Element("p", Judged(false, Html(lag.missed) + " records of " + lag.topic + " were deleted unread"));
+      lines += Html::Element(
+          "p", Judged(false, std::format("{} records of {} were deleted unread", Html(lag.missed), lag.topic)));
   }
   return lines;
 }
@@ -108,7 +109,7 @@ Html GroupsSection(const model::GroupsReport& report) {
 
 Html GroupPage(const model::GroupReport& group, const std::optional<GroupPositions>& positions) {
   const Html back = Html::Element("p", Html::Link("../", "Back to the overview"));
-  const Html title = Html("Group ") + group.id + ": " + group.state + ", " + group.type;
+  const Html title = std::format("{}{}: {}, {}", Html("Group "), group.id, group.state, group.type);
   if (group.type == "share")
     return back + Section(title, {"Topic", "Lag", "Locks", "Redelivered", "Given up"}, group.topics, kPositionRowsMax,
                           ShareRow);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <concepts>
+#include <format>
 #include <initializer_list>
 #include <string>
 #include <string_view>
@@ -20,7 +21,7 @@ class Html {
   Html(const std::string& text) {
     for (const char c : Printable(text)) {
       const bool special = std::string_view("&<>\"'").contains(c);
-      markup_ += special ? "&#" + std::to_string(c) + ";" : std::string(1, c);
+      markup_ += special ? std::format("&#{};", int{c}) : std::string(1, c);
     }
   }
 

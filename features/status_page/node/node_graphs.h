@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstdint>
 #include <ctime>
+#include <format>
 #include <string>
 
 #include "features/status_page/node/rate_graph.h"
@@ -42,8 +43,8 @@ class NodeGraphs {
   host::TaskPool& tasks_;
   RateGraph received_{"from this node's clients", &ByteRate};
   RateGraph sent_{"to this node's clients", &ByteRate};
-  RateGraph requests_{"requests", [](double rate) { return std::to_string(std::lround(rate)) + "/s"; }};
-  RateGraph cpu_{"of a CPU core", [](double rate) { return std::to_string(std::lround(rate * 100)) + " %"; }};
+  RateGraph requests_{"requests", [](double rate) { return std::format("{}/s", std::lround(rate)); }};
+  RateGraph cpu_{"of a CPU core", [](double rate) { return std::format("{} %", std::lround(rate * 100)); }};
   const uint64_t timer_;  // last, because its first run may begin at once
 };
 

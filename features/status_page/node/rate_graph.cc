@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <format>
 #include <vector>
 
 namespace chronik::admin {
@@ -26,18 +27,18 @@ Html RateGraph::Render() const {
   const double peak = rates.empty() ? 0 : std::ranges::max(rates);
   std::string points;
   for (size_t i = 0; i < rates.size(); ++i) {
-    points += std::to_string(std::lround(seconds(samples_.back(), samples_[i + 1]))) + "," +
-              std::to_string(peak > 0 ? std::lround(100 - 100 * rates[i] / peak) : 100) + " ";
+    points += std::format("{},{} ", std::lround(seconds(samples_.back(), samples_[i + 1])),
+                          peak > 0 ? std::lround(100 - 100 * rates[i] / peak) : 100);
   }
   // The axis grows to an hour, so that the graph of a new node is readable.
   const int64_t minutes =
       rates.empty() ? 1 : std::chrono::ceil<std::chrono::minutes>(samples_.back().time - samples_.front().time).count();
   const std::string width = std::to_string(minutes * 60);
-  const Html graph = Html::Element("svg preserveAspectRatio=none viewBox=\"-" + width + " 0 " + width + " 100\"",
+  const Html graph = Html::Element(std::format("svg preserveAspectRatio=none viewBox=\"-{} 0 {} 100\"", width, width),
                                    Html::Element("polyline points=\"" + points + "\"", {}));
-  return Html::Element("div", Html::Element("b", rates.empty() ? "-" : format_(rates.back())) +
-                                  Html::Element("p", title_) + graph +
-                                  Html::Element("p", Html("last ") + minutes + " min, peak " + format_(peak)));
+  return Html::Element(
+      "div", Html::Element("b", rates.empty() ? "-" : format_(rates.back())) + Html::Element("p", title_) + graph +
+                 Html::Element("p", std::format("{}{} min, peak {}", Html("last "), minutes, format_(peak))));
 }
 
 }  // namespace chronik::admin

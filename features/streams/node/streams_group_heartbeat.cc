@@ -3,6 +3,7 @@
 // It also creates the topology's internal topics, as a CreateTopics request of the member would.
 #include <algorithm>
 #include <any>
+#include <format>
 #include <functional>
 #include <optional>
 #include <set>
@@ -43,8 +44,8 @@ bool AdmitTopics(Call& call, const streams::Topology& topology) {
     if (metadata::IsInternalTopic(topic)) usable = Error{ErrorCode::kInvalidTopicName, "it belongs to the broker"};
     if (usable.ok()) continue;
     Refuse(call, ToCode(groups::GroupError::kStreamsInvalidTopology),
-           "the topology cannot use topic '" + topic.substr(0, metadata::kMaxTopicNameBytes) +
-               "': " + usable.error().message);
+           std::format("the topology cannot use topic '{}': {}", topic.substr(0, metadata::kMaxTopicNameBytes),
+                       usable.error().message));
     return false;
   }
   return std::ranges::all_of(
@@ -89,11 +90,10 @@ void CreateTopicsAndRespond(CallPtr call, const std::string& group, streams::Hea
   std::vector<std::string> failures;
   for (const streams::InternalTopic& topic : reply.missing_topics) {
     if (const char* const obstacle = ObstacleTo(topic, reply.were_in_use, *call)) {
-      failures.push_back(topic.name + " (" + obstacle + ")");
+      failures.push_back(std::format("{} ({})", topic.name, obstacle));
       continue;
     }
-    call->access.NoteChange("create topic '" + topic.name + "' with " + std::to_string(topic.partitions) +
-                            " partitions");
+    call->access.NoteChange(std::format("create topic '{}' with {} partitions", topic.name, topic.partitions));
     topics.push_back(ToNewTopic(topic, *call));
     names.push_back(topic.name);
   }
@@ -105,7 +105,8 @@ void CreateTopicsAndRespond(CallPtr call, const std::string& group, streams::Hea
       const std::optional<Error>& error = outcomes[i].error;
       call->access.NoteResult(ToCode(error));
       // The heartbeat of another member may have created the topic meanwhile.
-      if (error && error->code != ErrorCode::kTopicExists) failures.push_back(names[i] + " (" + error->message + ")");
+      if (error && error->code != ErrorCode::kTopicExists)
+        failures.push_back(std::format("{} ({})", names[i], error->message));
     }
     RespondWithFailures(*call, group, std::move(response), failures);
   };

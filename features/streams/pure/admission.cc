@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "features/streams/pure/admission.h"
 
+#include <format>
 #include <string>
 #include <utility>
 
@@ -25,7 +26,7 @@ std::optional<Refusal> CheckGroup(const HeartbeatRequest& request, groups::Group
   const std::string name = "'" + request.group_id + "'";
   if (StreamsGroup::Of(group) != nullptr) return std::nullopt;
   if (group != nullptr && group->classic() == nullptr)
-    return Refusal{kGroupIdNotFound, name + " is a " + std::string(group->TypeName()) + " group, not a streams group"};
+    return Refusal{kGroupIdNotFound, std::format("{} is a {} group, not a streams group", name, group->TypeName())};
   if (!Joins(request)) return Refusal{kGroupIdNotFound, "there is no streams group " + name};
   if (group != nullptr && group->HasMembers())
     return Refusal{kGroupIdNotFound,
@@ -40,16 +41,17 @@ std::optional<Refusal> CheckInstance(const HeartbeatRequest& request, const Stre
   if (!request.instance_id || (holder != nullptr ? *holder == request.member_id : Joins(request))) return std::nullopt;
   const std::string instance = "instance id '" + *request.instance_id + "'";
   if (holder == nullptr) return Refusal{kUnknownMemberId, "no member has the " + instance};
-  if (!Joins(request)) return Refusal{kFencedInstanceId, "member '" + *holder + "' has taken over the " + instance};
+  if (!Joins(request))
+    return Refusal{kFencedInstanceId, std::format("member '{}' has taken over the {}", *holder, instance)};
   if (group.CurrentOf(*holder).epoch == groups::kStaticLeavingEpoch) return std::nullopt;
-  return Refusal{kUnreleasedInstanceId, "member '" + *holder + "' has the " + instance + " and has not left"};
+  return Refusal{kUnreleasedInstanceId, std::format("member '{}' has the {} and has not left", *holder, instance)};
 }
 
 std::optional<Refusal> CheckEpoch(const HeartbeatRequest& request, const StreamsGroup& group) {
   if (Joins(request)) return std::nullopt;
   if (!group.members().contains(request.member_id))
     return Refusal{kUnknownMemberId,
-                   "Member " + request.member_id + " is not a member of group " + request.group_id + "."};
+                   std::format("Member {} is not a member of group {}.", request.member_id, request.group_id)};
   const CurrentAssignment& current = group.CurrentOf(request.member_id);
   if (request.member_epoch < 0 || request.member_epoch == current.epoch) return std::nullopt;
   // The response with the new epoch may have been lost. That is harmless if the member has no task of another.
@@ -57,9 +59,10 @@ std::optional<Refusal> CheckEpoch(const HeartbeatRequest& request, const Streams
     const std::optional<Tasks> owned = OwnedTasks(request);
     if (owned && current.assigned.Includes(*owned)) return std::nullopt;
   }
-  return Refusal{kFencedMemberEpoch, "the member has epoch " + to_string(request.member_epoch) +
-                                         ", but the coordinator " + to_string(current.epoch) +
-                                         "; it must give up its tasks and join again"};
+  return Refusal{
+      kFencedMemberEpoch,
+      std::format("the member has epoch {}, but the coordinator {}; it must give up its tasks and join again",
+                  to_string(request.member_epoch), to_string(current.epoch))};
 }
 
 std::optional<Refusal> CheckTopology(const HeartbeatRequest& request, const StreamsGroup& group,
@@ -73,8 +76,8 @@ std::optional<Refusal> CheckTopology(const HeartbeatRequest& request, const Stre
   }
   const size_t limit = core.options.max_group_bytes / 4;
   if (BytesOf(topology) <= limit) return std::nullopt;
-  return Refusal{kStreamsInvalidTopology,
-                 "the topology takes " + to_string(BytesOf(topology)) + " bytes; the limit is " + to_string(limit)};
+  return Refusal{kStreamsInvalidTopology, std::format("the topology takes {} bytes; the limit is {}",
+                                                      to_string(BytesOf(topology)), to_string(limit))};
 }
 
 std::optional<Refusal> CheckTasks(const std::optional<std::vector<HeartbeatRequest::TaskIds>>& owned,
@@ -86,7 +89,7 @@ std::optional<Refusal> CheckTasks(const std::optional<std::vector<HeartbeatReque
       return Refusal{kInvalidRequest, "the topology has no subtopology '" + id + "'"};
     for (const int32_t partition : partitions) {
       if (partition < 0 || partition >= part->second.tasks)
-        return Refusal{kInvalidRequest, "subtopology '" + id + "' has no task " + to_string(partition)};
+        return Refusal{kInvalidRequest, std::format("subtopology '{}' has no task {}", id, to_string(partition))};
     }
   }
   return std::nullopt;
@@ -96,8 +99,9 @@ std::optional<Refusal> CheckLayout(const HeartbeatRequest& request, const Result
                                    const groups::Core& core) {
   if (!layout.ok()) return Refusal{kStreamsInvalidTopology, layout.error().message};
   if (const size_t bytes = layout->AssignmentBytes(0); bytes > core.options.max_group_bytes)
-    return Refusal{kStreamsInvalidTopology, "the topology has too many tasks: they take " + to_string(bytes) +
-                                                " bytes, and the limit is " + to_string(core.options.max_group_bytes)};
+    return Refusal{kStreamsInvalidTopology,
+                   std::format("the topology has too many tasks: they take {} bytes, and the limit is {}",
+                               to_string(bytes), to_string(core.options.max_group_bytes))};
   for (const auto* const owned : {&request.active_tasks, &request.standby_tasks, &request.warmup_tasks}) {
     if (auto refusal = CheckTasks(*owned, *layout)) return refusal;
   }

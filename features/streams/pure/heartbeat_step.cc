@@ -2,6 +2,7 @@
 #include "features/streams/pure/heartbeat_step.h"
 
 #include <algorithm>
+#include <format>
 #include <tuple>
 #include <utility>
 
@@ -225,9 +226,9 @@ std::vector<GroupStatus> HeartbeatStep::Statuses(const Layout& layout, const std
   const Member& member = state_.members().at(id_);
   std::vector<GroupStatus> statuses;
   if (member.topology_epoch < state_.topology()->epoch)
-    statuses.push_back(MakeStatus(kStaleTopology, "The member's topology has epoch " +
-                                                      std::to_string(member.topology_epoch) + ", but the group's has " +
-                                                      std::to_string(state_.topology()->epoch) + "."));
+    statuses.push_back(
+        MakeStatus(kStaleTopology, std::format("The member's topology has epoch {}, but the group's has {}.",
+                                               member.topology_epoch, state_.topology()->epoch)));
   if (delay) statuses.push_back(MakeStatus(kAssignmentDelayed, *delay));
   if (layout.problem) statuses.push_back(*layout.problem);
   if (const auto& requester = state_.runtime.shutdown_requested_by)

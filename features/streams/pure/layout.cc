@@ -2,6 +2,7 @@
 #include "features/streams/pure/layout.h"
 
 #include <algorithm>
+#include <format>
 #include <set>
 #include <utility>
 
@@ -77,10 +78,10 @@ std::optional<GroupStatus> Copartition(const std::vector<std::string>& joined, c
     if (fixed.contains(topic) && fixed.at(topic) != count) {
       const auto largest =
           std::ranges::find(joined, count, [&](const auto& one) { return LargestCount({one}, fixed); });
-      return MakeStatus(StatusCode::kIncorrectlyPartitionedTopics,
-                        "Joined topics must have the same number of partitions, but " + topic + " has " +
-                            std::to_string(fixed.at(topic)) + " and " + *largest + " has " + std::to_string(count) +
-                            ".");
+      return MakeStatus(
+          StatusCode::kIncorrectlyPartitionedTopics,
+          std::format("Joined topics must have the same number of partitions, but {} has {} and {} has {}.", topic,
+                      fixed.at(topic), *largest, count));
     }
     counts[topic] = count;
   }
@@ -128,8 +129,8 @@ std::optional<GroupStatus> FindMissingTopics(const Topology& topology, const gro
     if (!topic) names.push_back(name);
     if (topic && topic->partitions != count)
       return MakeStatus(StatusCode::kIncorrectlyPartitionedTopics,
-                        "Internal topic " + name + " has " + std::to_string(topic->partitions) +
-                            " partitions, but the topology needs " + std::to_string(count) + ".");
+                        std::format("Internal topic {} has {} partitions, but the topology needs {}.", name,
+                                    topic->partitions, count));
   }
   if (names.empty()) return std::nullopt;
   for (const std::string& name : names)

@@ -2,6 +2,7 @@
 #include "features/streams/pure/records.h"
 
 #include <concepts>
+#include <format>
 #include <tuple>
 #include <type_traits>
 #include <utility>
@@ -214,7 +215,7 @@ Result<std::optional<DecodedRecord>> Decode(RecordReader& key, std::optional<Byt
     RecordReader in(*value);
     if (const auto version = in.Take<int16_t>(); version != 0)
       return Error{ErrorCode::kUnsupportedVersion,
-                   "a streams group's record has version " + std::to_string(version) + "; this release knows 0"};
+                   std::format("a streams group's record has version {}; this release knows 0", version)};
     in.set_flexible(true);
     record.value = Decoder(in).Next<typename decltype(record.value)::value_type>();
     if constexpr (std::same_as<Kind, TargetEpochRecord>) in.SkipTags();

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <format>
 #include <string>
 #include <utility>
 #include <vector>
@@ -34,7 +35,7 @@ inline std::string Summary(const std::vector<std::string>& items) {
   constexpr size_t kShown = 3;
   std::string text;
   for (size_t i = 0; i < items.size() && i < kShown; ++i) text += (i == 0 ? "" : ", ") + items[i];
-  return items.size() <= kShown ? text : text + " and " + std::to_string(items.size() - kShown) + " more";
+  return items.size() <= kShown ? text : std::format("{} and {} more", text, items.size() - kShown);
 }
 
 }  // namespace chronik::streams

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <any>
+#include <format>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -79,7 +80,8 @@ HeartbeatReply StreamsProtocol::Refuse(const Heartbeat& heartbeat, Group* group,
   const bool is_fatal =
       refusal.error == GroupError::kInvalidRequest || refusal.error == GroupError::kStreamsInvalidTopology;
   if (is_fatal && StreamsGroup::Of(group) != nullptr)
-    core_.Note(kMemberRefused, *group, "a client at " + heartbeat.client.host + " was refused: " + refusal.message);
+    core_.Note(kMemberRefused, *group,
+               std::format("a client at {} was refused: {}", heartbeat.client.host, refusal.message));
   HeartbeatReply reply;
   reply.response.error_code = static_cast<int16_t>(refusal.error);
   reply.response.error_message = std::move(refusal.message);

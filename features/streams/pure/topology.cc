@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <format>
 #include <tuple>
 #include <utility>
 
@@ -29,12 +30,12 @@ std::optional<std::string> FindDefectOf(const Subtopology& subtopology, const st
   if (InputsOf(subtopology).empty()) return subject + " reads no topic";
   for (const InternalTopic& topic : subtopology.state_changelog_topics) {
     if (topic.partitions != 0)
-      return "changelog topic '" + topic.name + "' must leave its partition count open, but sets it to " +
-             std::to_string(topic.partitions);
+      return std::format("changelog topic '{}' must leave its partition count open, but sets it to {}", topic.name,
+                         topic.partitions);
   }
   for (const InternalTopic& topic : subtopology.repartition_source_topics) {
     if (topic.partitions < 0)
-      return "repartition topic '" + topic.name + "' has " + std::to_string(topic.partitions) + " partitions";
+      return std::format("repartition topic '{}' has {} partitions", topic.name, topic.partitions);
     if (topic.partitions == 0 && !sinks.contains(topic.name))
       return "no subtopology writes to repartition topic '" + topic.name + "', so its partition count is unknown";
   }
@@ -101,8 +102,7 @@ std::optional<std::string> FindDefect(const Topology& topology) {
   for (const Subtopology& subtopology : topology.subtopologies) {
     const std::string& id = subtopology.subtopology_id;
     if (id.size() > kMaxSubtopologyIdBytes)
-      return "a subtopology id has " + std::to_string(id.size()) + " bytes; the limit is " +
-             std::to_string(kMaxSubtopologyIdBytes);
+      return std::format("a subtopology id has {} bytes; the limit is {}", id.size(), kMaxSubtopologyIdBytes);
     if (!ids.insert(id).second) return "two subtopologies have the id '" + id + "'";
     sinks.insert(subtopology.repartition_sink_topics.begin(), subtopology.repartition_sink_topics.end());
   }

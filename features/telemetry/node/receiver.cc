@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <format>
 #include <functional>
 #include <utility>
 #include <vector>
@@ -64,7 +65,7 @@ Delivery Receiver::Deliver(std::span<const Push* const> batch) const {
                                                pushes.size(), &retry_after_ns, &error)
                      : instance_->CallBlocking(&chr_client_metrics::deliver, instance_->self(), pushes.front(), &error);
   if (status == CHR_OK) return {};
-  if (status > 0) return {kFailed, "the plugin breaks CM-1: deliver returned " + std::to_string(status)};
+  if (status > 0) return {kFailed, std::format("the plugin breaks CM-1: deliver returned {}", status)};
   if (status == CHR_E_BUSY && takes_batches_)
     return {kRetry, error.text(), Duration(std::min<uint64_t>(retry_after_ns, Duration::max().count()))};
   return {status == CHR_E_INVALID ? kBadPush : kFailed, error.text()};

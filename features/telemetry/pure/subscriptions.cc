@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 
 #include "kernel/base/crc32c.h"
 #include "kernel/metadata/config_value.h"
@@ -39,7 +40,7 @@ std::vector<std::string> ItemsOf(const metadata::ConfigMap& configs, const char*
 }
 
 Error BadMatch(const std::string& item, const std::string& why) {
-  return {ErrorCode::kInvalidConfig, "match cannot have '" + item + "': " + why};
+  return {ErrorCode::kInvalidConfig, std::format("match cannot have '{}': {}", item, why)};
 }
 
 Result<Patterns> PatternsOf(const metadata::ConfigMap& configs) {
@@ -78,8 +79,7 @@ Status CheckSubscription(const metadata::MetadataImage& image, const std::string
     if (resource.first == kSubscriptionResource && resource.second != name) ++others;
   });
   if (others >= kSubscriptionsMax && !configs.empty())
-    return Error{ErrorCode::kPolicyViolation,
-                 "a cluster has at most " + std::to_string(kSubscriptionsMax) + " subscriptions"};
+    return Error{ErrorCode::kPolicyViolation, std::format("a cluster has at most {} subscriptions", kSubscriptionsMax)};
   const Result<Patterns> patterns = PatternsOf(configs);
   return patterns.ok() ? Status() : patterns.error();
 }

@@ -2,6 +2,7 @@
 #include "features/validators/node/plugin_validator.h"
 
 #include <algorithm>
+#include <format>
 #include <vector>
 
 #include "kernel/host/abi_text.h"
@@ -29,7 +30,7 @@ struct Slice {
       const records::RecordView& record = batch.record();
       const auto count = static_cast<size_t>(record.header_count);
       if (count > kHeadersMax) {
-        judgement.uncheckable = "a record with more than " + std::to_string(kHeadersMax) + " headers cannot be checked";
+        judgement.uncheckable = std::format("a record with more than {} headers cannot be checked", kHeadersMax);
         skips_next = true;
         break;
       }

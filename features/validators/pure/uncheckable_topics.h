@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <format>
 #include <map>
 #include <string>
 #include <utility>
@@ -24,8 +25,8 @@ class UncheckableTopics {
     std::erase_if(topics_, [now](const auto& topic) { return topic.second.forgotten <= now; });
     if (topics_.empty()) return "";
     const auto& [name, last] = *topics_.begin();
-    const std::string others = topics_.size() > 1 ? " (and " + std::to_string(topics_.size() - 1) + " more)" : "";
-    return "topic '" + name + "'" + others + ": " + last.reason;
+    const std::string others = topics_.size() > 1 ? std::format(" (and {} more)", topics_.size() - 1) : "";
+    return std::format("topic '{}'{}: {}", name, others, last.reason);
   }
 
  private:
