@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <format>
 
 #include <chronik/sdk/address.h>
 
@@ -38,21 +39,20 @@ std::vector<Endpoint> ConsulRegistry::List() {
 
 void ConsulRegistry::AwaitChange() {
   constexpr std::chrono::seconds kJitter{2};  // Consul adds up to a sixteenth to the time
-  const std::string query = "&index=" + std::to_string(index_) +
-                            "&wait=" + std::to_string((chronik_registry::kWatchTime - kJitter).count()) + "s";
+  const std::string query = std::format("&index={}&wait={}s", index_, (chronik_registry::kWatchTime - kJitter).count());
   http_.Send({"GET", HealthTarget() + query, {}, token_header_, chronik_registry::kWatchTime}).Check();
 }
 
 void ConsulRegistry::Register(const Endpoint& self) {
   const chronik::sdk::Address address = chronik::sdk::ParseAddress("the node's address", self.address);
-  instance_ = service_ + "-" + std::to_string(self.node_id);
+  instance_ = std::format("{}-{}", service_, self.node_id);
   Json::Value service;
   service["ID"] = instance_;
   service["Name"] = service_;
   service["Address"] = address.host;
   service["Port"] = address.port;
   service["Meta"]["node_id"] = std::to_string(self.node_id);
-  service["Check"]["TTL"] = std::to_string(ttl_ms_) + "ms";
+  service["Check"]["TTL"] = std::format("{}ms", ttl_ms_);
   service["Check"]["Status"] = "passing";
   service["Check"]["DeregisterCriticalServiceAfter"] = "10m";
   http_.Send({"GET", HealthTarget(), {}, token_header_});  // as in Renew

@@ -2,6 +2,7 @@
 #include "plugins/link_kafka/describe.h"
 
 #include <chronik/sdk/guard.h>
+#include <format>
 #include <functional>
 #include <map>
 #include <set>
@@ -60,7 +61,8 @@ void NoteHiddenRetention(const ConfigsResult& result, const chr_link_listener& t
   std::string list;
   for (const std::string& name : hidden) list += (list.empty() ? "" : ", ") + name;
   if (!list.empty())
-    Remark(to, "topic '" + result.resource_name + "': the source hides " + list + ", so this cluster's defaults apply",
+    Remark(to,
+           std::format("topic '{}': the source hides {}, so this cluster's defaults apply", result.resource_name, list),
            Severity::kNote);
 }
 

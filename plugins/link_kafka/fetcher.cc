@@ -3,6 +3,7 @@
 
 #include <chronik/sdk/guard.h>
 #include <algorithm>
+#include <format>
 #include <map>
 #include <set>
 #include <span>
@@ -34,7 +35,7 @@ std::vector<Outcome> Fetcher::Fetch(const chr_link_fetch& fetch) {
     const Topology::Topic& known = source_.topology().topics.at(topic);
     const int32_t leader_epoch = known.leaders.at(positions[i].partition).epoch;
     if (leader_epoch >= 0 && leader_epoch < positions[i].epoch) {
-      outcome = {CHR_E_RANGE, "the source was truncated: its leader epoch is back at " + std::to_string(leader_epoch)};
+      outcome = {CHR_E_RANGE, std::format("the source was truncated: its leader epoch is back at {}", leader_epoch)};
     } else {
       items.push_back({&positions[i], topic, known.id, leader_epoch, &outcome});
     }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chronik/sdk/guard.h>
+#include <format>
 #include <string>
 
 #include "plugins/link_kafka/responses.h"
@@ -18,7 +19,7 @@ inline void Remark(const chr_link_listener& to, const std::string& text, Severit
 
 inline bool Readable(const chr_link_listener& to, int16_t code, const std::string& subject,
                      Severity severity = Severity::kProblem) {
-  if (code != 0) Remark(to, "the source responds with " + ErrorName(code) + " for " + subject, severity);
+  if (code != 0) Remark(to, std::format("the source responds with {} for {}", ErrorName(code), subject), severity);
   return code == 0;
 }
 

@@ -4,6 +4,7 @@
 #include <chronik/sdk/guard.h>
 #include <algorithm>
 #include <cctype>
+#include <format>
 
 #include "sdk/kafka/messages.h"
 
@@ -22,8 +23,7 @@ Topology Topology::Of(const protocol::MetadataResponse& response) {
   for (const auto& broker : response.brokers) {
     if (broker.node_id < 0 || !std::ranges::all_of(broker.host, is_plain)) continue;
     const bool ipv6 = broker.host.find(':') != std::string::npos;
-    topology.brokers[broker.node_id] =
-        (ipv6 ? "[" + broker.host + "]" : broker.host) + ":" + std::to_string(broker.port);
+    topology.brokers[broker.node_id] = std::format("{}:{}", ipv6 ? "[" + broker.host + "]" : broker.host, broker.port);
   }
   for (const auto& told : response.topics) {
     Topic& topic = topology.topics[told.name.value_or("")] = {told.error_code, told.topic_id, told.is_internal};
@@ -59,9 +59,9 @@ Outcome OutcomeOf(const protocol::FetchResponse::PartitionData& data, const chr_
 }
 
 Outcome Truncated(int64_t end, const chr_link_position& position) {
-  return {CHR_E_RANGE, "the source was truncated: the copy ends at offset " + std::to_string(position.offset) +
-                           " in leader epoch " + std::to_string(position.epoch) +
-                           ", and the source's log agrees at most up to " + std::to_string(end)};
+  return {CHR_E_RANGE, std::format("the source was truncated: the copy ends at offset {} in leader epoch {}, and the "
+                                   "source's log agrees at most up to {}",
+                                   position.offset, position.epoch, end)};
 }
 
 Outcome Refused(int16_t code) {

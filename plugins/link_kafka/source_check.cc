@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <format>
 
 #include "plugins/link_kafka/fetcher.h"
 #include "plugins/link_kafka/remarks.h"
@@ -20,7 +21,7 @@ void SourceCheck::Run(uint32_t parts) {
       reached_any = true;
       if (usable) TryFetch(id);
     } catch (const sdk::Error& error) {
-      failures.push_back("the check of broker " + std::to_string(id) + " failed: " + error.what());
+      failures.push_back(std::format("the check of broker {} failed: {}", id, error.what()));
       if (failures.size() == kFailedBrokersMax) break;
     }
   }
@@ -34,7 +35,7 @@ bool SourceCheck::HasVersions(const std::string& address, uint32_t parts) {
   if ((parts & CHR_LINK_GROUPS) != 0) needed.push_back(kOffsetFetch);
   std::erase_if(needed, [&](const Api& api) { return source_.Supports(address, api); });
   for (const Api& api : needed)
-    Remark(to_, "source " + address + ": " + SourceCluster::LackOf(api), Severity::kProblem);
+    Remark(to_, std::format("source {}: {}", address, SourceCluster::LackOf(api)), Severity::kProblem);
   return needed.empty();
 }
 
@@ -59,11 +60,12 @@ void SourceCheck::TryFetch(int32_t broker) {
 void SourceCheck::Judge(const std::string& topic, const Outcome& outcome) {
   if (outcome.status == CHR_OK || outcome.status == CHR_E_RANGE || !remarked_topics_.insert(topic).second) return;
   if (outcome.error_code == ToInt16(protocol::KafkaError::kTopicAuthorizationFailed)) {
-    Remark(to_,
-           "topic '" + topic + "' cannot be read: " + outcome.message + "; allow `read` there, or exclude the topic",
-           Severity::kProblem);
+    Remark(
+        to_,
+        std::format("topic '{}' cannot be read: {}; allow `read` there, or exclude the topic", topic, outcome.message),
+        Severity::kProblem);
   } else {
-    Remark(to_, "topic '" + topic + "' could not be checked: " + outcome.message, Severity::kNote);
+    Remark(to_, std::format("topic '{}' could not be checked: {}", topic, outcome.message), Severity::kNote);
   }
 }
 

@@ -4,6 +4,7 @@
 #include <chronik/sdk/guard.h>
 #include <algorithm>
 #include <filesystem>
+#include <format>
 #include <sstream>
 #include <stdexcept>
 #include <string_view>
@@ -79,8 +80,8 @@ int16_t SourceCluster::ChooseVersion(const Broker& broker, const Api& api) {
 }
 
 std::string SourceCluster::LackOf(const Api& api) {
-  return "it lacks version " + std::to_string(api.lowest) + " of " + api.name +
-         "; a link needs the protocol of Kafka 2.8 or later";
+  return std::format("it lacks version {} of {}; a link needs the protocol of Kafka 2.8 or later", api.lowest,
+                     api.name);
 }
 
 void SourceCluster::Use(const std::string& address, const std::function<void(Broker&)>& call) {
@@ -96,7 +97,7 @@ void SourceCluster::Use(const std::string& address, const std::function<void(Bro
     throw;
   } catch (const std::exception& failure) {
     brokers_.erase(address);
-    throw sdk::Error(CHR_E_IO, "source " + address + ": " + ForLinks(failure.what()));
+    throw sdk::Error(CHR_E_IO, std::format("source {}: {}", address, ForLinks(failure.what())));
   }
 }
 
@@ -163,7 +164,7 @@ void SourceCluster::Connect(const std::string& address) {
     const auto id =
         broker.connection.Call<protocol::MetadataResponse>(MetadataOf(std::set<std::string>()), version).cluster_id;
     if (!cluster_id_.empty() && id != cluster_id_)
-      throw std::runtime_error("cluster " + cluster_id_ + " was replaced by " + id.value_or("another"));
+      throw std::runtime_error(std::format("cluster {} was replaced by {}", cluster_id_, id.value_or("another")));
   } catch (const client::ConnectionDropped&) {
     client::DiagnoseDrop(address, config, Clock::now() + std::chrono::seconds(2));
     throw;

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <format>
 #include <functional>
 #include <string>
 
@@ -34,7 +35,7 @@ class Ballast {
   bool Refill();
 
  private:
-  std::string InodePath(size_t number) const { return path_ + "-" + std::to_string(number); }
+  std::string InodePath(size_t number) const { return std::format("{}-{}", path_, number); }
   bool Lend();
   bool GiveUpInode();
   void EndLoan();

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <format>
 #include <functional>
 #include <map>
 #include <ranges>
@@ -95,7 +96,7 @@ void BulkWriter::AwaitSyncs() {
     if (error != 0) {
       // The frame may be written already, so the journal cannot take the entries instead.
       if (run.operations.front()->location.early)
-        store_.SetFatal("syncing " + run.segment->path + ": " + std::strerror(error));
+        store_.SetFatal(std::format("syncing {}: {}", run.segment->path, std::strerror(error)));
       GiveUp(run, error);
       continue;
     }

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <format>
 #include <fstream>
 #include <system_error>
 
@@ -27,7 +28,7 @@ uint64_t BootId() {
 // These file systems have a folder in sysfs for as long as they are mounted anywhere, with an inode number that is not
 // used again. Unlike the id of a mount, it outlasts the restart of a container.
 uint64_t SuperblockId(const struct statx& file) {
-  const std::string number = std::to_string(file.stx_dev_major) + ":" + std::to_string(file.stx_dev_minor);
+  const std::string number = std::format("{}:{}", file.stx_dev_major, file.stx_dev_minor);
   std::error_code error;
   const std::filesystem::path device = std::filesystem::read_symlink("/sys/dev/block/" + number, error).filename();
   if (error) return 0;

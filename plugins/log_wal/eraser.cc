@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <chrono>
 #include <cstring>
+#include <format>
 #include <vector>
 
 #include "plugins/log_wal/segment_copier.h"
@@ -241,8 +242,8 @@ int Eraser::ErasePrefix(const GroupPtr& group) {
   int error = store_.WriteCopy(*group, plan, &copy);
   error = store_.FinishCopy(group, plan, copy, error);
   if (error != 0 && error != EAGAIN)
-    host_.Log(CHR_LOG_WARN,
-              "erasing deleted entries in " + group->directory + ": " + std::strerror(error) + "; it is tried again");
+    host_.Log(CHR_LOG_WARN, std::format("erasing deleted entries in {}: {}; it is tried again", group->directory,
+                                        std::strerror(error)));
   return error;
 }
 

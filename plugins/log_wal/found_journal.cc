@@ -5,6 +5,7 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <format>
 #include <span>
 #include <utility>
 
@@ -41,8 +42,8 @@ Failure FoundJournal::Open(FileSystem& fs, const std::string& directory, const s
     case HeaderState::kDamaged: return Corrupt(path + ": its header is damaged");
     case HeaderState::kNewer:
       return {CHR_E_UNSUPPORTED,
-              path + " has format version " + std::to_string(version) + ", this build reads up to " +
-                  std::to_string(kFormatVersion) + "; start the newer build",
+              std::format("{} has format version {}, this build reads up to {}; start the newer build", path, version,
+                          kFormatVersion),
               0};
   }
   const FileHeader& header = file.header;

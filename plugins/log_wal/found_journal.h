@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <format>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -53,7 +54,7 @@ class FoundJournal {
     return reader_->HasBadBlock(frame.position, frame.end() - frame.position);
   }
   uint64_t last_frame() const { return file.header.first_frame + frames.size() - 1; }
-  std::string Place(uint64_t position) const { return file.path + " at " + std::to_string(position); }
+  std::string Place(uint64_t position) const { return std::format("{} at {}", file.path, position); }
 
   JournalFile file;
   std::vector<Frame> frames;

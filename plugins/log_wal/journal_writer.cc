@@ -5,6 +5,7 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <format>
 #include <utility>
 #include <vector>
 
@@ -22,7 +23,7 @@ constexpr uint64_t kPollNsMin = 1'000'000;
 // The kernel may have dropped the pages of a failed sync and marked them clean: trying again would lie.
 int SyncFile(Store& store, File& file, const std::string& path) {
   const int error = file.SyncData();
-  if (error != 0) store.SetFatal("fdatasync of " + path + ": " + std::strerror(error));
+  if (error != 0) store.SetFatal(std::format("fdatasync of {}: {}", path, std::strerror(error)));
   return error;
 }
 
@@ -113,7 +114,7 @@ JournalWriter::Outcome JournalWriter::WriteFrame(FrameBuilder& frame, uint64_t r
   if (const int failed = cached ? file_.file->WriteCached(position_, parts) : file_.file->WriteAt(position_, parts)) {
     // Copy-on-write has found no room. The frame is torn, and the next one takes its place.
     if (IsFull(failed)) return Failed("writing " + file_.path, failed);
-    store_.SetFatal("writing " + file_.path + ": " + std::strerror(failed));
+    store_.SetFatal(std::format("writing {}: {}", file_.path, std::strerror(failed)));
     return {CHR_E_FATAL, "the journal cannot be written"};
   }
   position_ += bytes;
@@ -288,7 +289,7 @@ JournalWriter::Outcome JournalWriter::WriteFileStart(JournalFile* next, FrameBui
   if (error == 0 && !CHRONIK_MUTANT(journal_name_not_synced))
     error = store_.fs().SyncDirectory(store_.journal_directory());
   if (error != 0) {
-    const std::string why = "starting " + name + ": " + std::strerror(error);
+    const std::string why = std::format("starting {}: {}", name, std::strerror(error));
     store_.SetFatal(why);
     return {CHR_E_FATAL, why};
   }

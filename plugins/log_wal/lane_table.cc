@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/log_wal/lane_table.h"
 
+#include <format>
 #include <string>
 #include <utility>
 
@@ -18,8 +19,8 @@ Lane* LaneTable::Get(uint32_t id, Failure* why) {
   if (const chr_status started = lane->Start(&message); started < 0) {
     if (why != nullptr) {
       *why = {started == CHR_E_NO_SPACE ? started : CHR_E_IO,
-              "the journal of lane " + std::to_string(id) + " cannot be started: " + message +
-                  (started == CHR_E_NO_SPACE && id > 0 ? kFewerJournalsAdvice : ""),
+              std::format("the journal of lane {} cannot be started: {}{}", id, message,
+                          started == CHR_E_NO_SPACE && id > 0 ? kFewerJournalsAdvice : ""),
               0};
     }
     return nullptr;

@@ -2,12 +2,13 @@
 #include "plugins/log_wal/trash.h"
 
 #include <cstring>
+#include <format>
 #include <vector>
 
 namespace chronik_log_wal {
 
 void Trash::Warn(const std::string& path, int refusal) const {
-  host_.Log(CHR_LOG_WARN, path + " cannot be removed: " + std::strerror(refusal) + "; it is tried again");
+  host_.Log(CHR_LOG_WARN, std::format("{} cannot be removed: {}; it is tried again", path, std::strerror(refusal)));
 }
 
 int Trash::AddDirectory(const std::string& path, int refusal) {

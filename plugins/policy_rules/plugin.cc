@@ -2,6 +2,7 @@
 // The descriptor and the lifecycle of policy_rules.
 #include <chronik/sdk/watched_file.h>
 
+#include <format>
 #include <functional>
 #include <optional>
 #include <stdexcept>
@@ -42,7 +43,7 @@ class RulesPolicy {
   std::string Problem() const {
     if (std::string problem = file_.value().Problem(); !problem.empty()) return problem;
     const std::string misfit = file_.value().Get()->misfit;
-    return misfit.empty() ? "" : "rules_file " + std::string(host_.GetString("rules_file")) + ", " + misfit;
+    return misfit.empty() ? "" : std::format("rules_file {}, {}", host_.GetString("rules_file"), misfit);
   }
 
  private:

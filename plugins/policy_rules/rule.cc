@@ -4,6 +4,7 @@
 #include <fnmatch.h>
 
 #include <algorithm>
+#include <format>
 #include <optional>
 
 namespace chronik_policy_rules {
@@ -14,9 +15,9 @@ using Violation = std::optional<std::string>;
 Violation CheckRange(const std::string& name, Range range, std::optional<double> before, double after) {
   const std::string found = ", not " + FormatNumber(after);
   if (after < std::min(range.min, before.value_or(range.min)))
-    return name + " must be at least " + FormatNumber(range.min) + found;
+    return std::format("{} must be at least {}{}", name, FormatNumber(range.min), found);
   if (after > std::max(range.max, before.value_or(range.max)))
-    return name + " must be at most " + FormatNumber(range.max) + found;
+    return std::format("{} must be at most {}{}", name, FormatNumber(range.max), found);
   return std::nullopt;
 }
 
@@ -30,7 +31,7 @@ Violation CheckValue(const ConfigRule& rule, const std::optional<EffectiveValue>
     if (Canonical(rule.type, allowed) == value) return std::nullopt;
     choices += (choices.empty() ? "'" : " or '") + allowed + "'";
   }
-  return rule.name + " must be " + (choices.empty() ? "a number" : choices) + ", not '" + std::string(after.text) + "'";
+  return std::format("{} must be {}, not '{}'", rule.name, choices.empty() ? "a number" : choices, after.text);
 }
 
 Violation CheckConfig(const ConfigRule& rule, const chr_topic_change& change) {
@@ -82,7 +83,7 @@ sdk::PolicyVerdict ApplyRules(const std::vector<Rule>& rules, const chr_topic_ch
     const Violation violation = CheckRule(rule, change);
     if (!violation) continue;
     const std::string text =
-        "rule for " + (rule.prefix.empty() ? "all topics" : "prefix '" + rule.prefix + "'") + ": " + *violation;
+        std::format("rule for {}: {}", rule.prefix.empty() ? "all topics" : "prefix '" + rule.prefix + "'", *violation);
     if (!rule.warns) return {CHR_POLICY_REFUSE, text};
     if (verdict.decision == CHR_POLICY_ALLOW) verdict = {CHR_POLICY_WARN, text};
   }

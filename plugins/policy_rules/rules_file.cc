@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <format>
 #include <stdexcept>
 
 namespace chronik_policy_rules {
@@ -26,10 +27,11 @@ std::vector<Node> ChildrenOf(const toml::node& parent) {
   return children;
 }
 
-std::string LineOf(const Node& node) { return "line " + std::to_string(node.value.source().begin.line) + ": "; }
+std::string LineOf(const Node& node) { return std::format("line {}: ", node.value.source().begin.line); }
 
 void Require(bool condition, const Node& node, const std::string& fault) {
-  if (!condition) throw std::runtime_error(LineOf(node) + (node.name.empty() ? "an item" : node.name) + " " + fault);
+  if (!condition)
+    throw std::runtime_error(std::format("{}{} {}", LineOf(node), node.name.empty() ? "an item" : node.name, fault));
 }
 
 const std::string& ReadString(const Node& node) {
@@ -72,7 +74,7 @@ std::vector<std::string> ReadNames(const Node& node, const char* syntax, const s
   for (const Node& item : ChildrenOf(node.value)) {
     names.push_back(ReadString(item));
     Require(RE2::FullMatch(names.back(), syntax), {node.name, item.value},
-            "has '" + names.back() + "', not " + meaning);
+            std::format("has '{}', not {}", names.back(), meaning));
   }
   return names;
 }
@@ -128,8 +130,8 @@ void ReadConfigs(const Node& table, const sdk::TopicConfigs& configs, Rule& rule
       file.misfit = LineOf(node) + misfit;
     for (const auto& [config, escape] : kLoopholes) {
       if (node.name == config && !table.value.as_table()->contains(escape))
-        file.warnings.push_back(LineOf(node) + "a topic can get round the rule for " + config + " with " + escape +
-                                "; restrict that too");
+        file.warnings.push_back(std::format("{}a topic can get round the rule for {} with {}; restrict that too",
+                                            LineOf(node), config, escape));
     }
   }
 }

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <format>
 #include <sstream>
 
 namespace chronik_registry {
@@ -31,8 +32,8 @@ std::vector<std::string> ParseServers(std::string_view text) {
     const std::string address = server.substr(server.find("://") + 3);
     const bool http = server.starts_with("http://") || server.starts_with("https://");
     if (!http || address.empty() || address.find_first_of("/@?#") != address.npos)
-      throw Error(CHR_E_CONFIG, "endpoints: entry " + std::to_string(servers.size() + 1) +
-                                    " is not http://host:port or https://host:port");
+      throw Error(CHR_E_CONFIG,
+                  std::format("endpoints: entry {} is not http://host:port or https://host:port", servers.size() + 1));
     servers.push_back(server);
   }
   if (servers.empty()) throw Error(CHR_E_CONFIG, "endpoints: name at least one server, as in http://host:port");
@@ -64,7 +65,7 @@ void HttpResponse::Check() const {
   if (status == 200) return;
   std::string quoted = body.substr(0, kQuotedBytesMax);
   std::ranges::replace_if(quoted, [](char c) { return c < ' ' || c > '~'; }, ' ');
-  throw Error(CHR_E_IO, "HTTP status " + std::to_string(status) + ": " + quoted);
+  throw Error(CHR_E_IO, std::format("HTTP status {}: {}", status, quoted));
 }
 
 Json::Value HttpResponse::Parse() const {

@@ -2,6 +2,7 @@
 #include "plugins/registry/registry_discovery.h"
 
 #include <algorithm>
+#include <format>
 
 #include <chronik/sdk/thread.h>
 
@@ -125,11 +126,11 @@ void RegistryDiscovery::KeepRegistered() {
       registered = false;
       lease_->Register(self);
       registered = true;
-      host_.Info("registered in " + name_ + " as " + self.address);
+      host_.Info(std::format("registered in {} as {}", name_, self.address));
     });
     if (!failure.empty()) failures_.Add();
     if (!failure.empty() && !failed_before)
-      host_.Warn("cannot register in " + name_ + ", and keeps trying: " + failure);
+      host_.Warn(std::format("cannot register in {}, and keeps trying: {}", name_, failure));
   } while (Pause(failure.empty() ? renewal_interval_ : std::min<Clock::duration>(renewal_interval_, kRetryInterval)));
   if (registered) FailureOf([this] { lease_->Deregister(); });  // otherwise it expires
 }

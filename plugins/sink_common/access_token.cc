@@ -2,6 +2,7 @@
 #include "plugins/sink_common/access_token.h"
 
 #include <algorithm>
+#include <format>
 
 #include "plugins/sink_common/redaction.h"
 #include "plugins/sink_common/response_body.h"
@@ -35,7 +36,8 @@ TemporaryCredentials FetchAccessToken(const chronik::sdk::Host& host, const Cred
 void RequireSafeForTokens(const std::string& name, const std::string& url) {
   const Url parsed = ParseUrl(url).value_or(Url());
   if (parsed.https || parsed.IsLoopback()) return;
-  throw chronik::sdk::Error(CHR_E_CONFIG, name + ": " + QuoteUrl(url) + " must be https, because it receives a token");
+  throw chronik::sdk::Error(CHR_E_CONFIG,
+                            std::format("{}: {} must be https, because it receives a token", name, QuoteUrl(url)));
 }
 
 }  // namespace chronik_sink_common

@@ -2,6 +2,7 @@
 #include "plugins/sink_common/credential_inputs.h"
 
 #include <cstdlib>
+#include <format>
 
 #include "plugins/sink_common/redaction.h"
 #include "plugins/sink_common/url.h"
@@ -25,8 +26,8 @@ std::string OptionOrVariable(const chronik::sdk::Host& host, const char* option,
 std::string RequiredSetting(const chronik::sdk::Host& host, const char* option, const char* variable) {
   std::string value = OptionOrVariable(host, option, variable);
   if (value.empty()) {
-    throw Error(CHR_E_CONFIG, "credentials = \"" + std::string(host.GetString("credentials")) + "\" needs the option " +
-                                  option + " or the environment variable " + variable);
+    throw Error(CHR_E_CONFIG, std::format("credentials = \"{}\" needs the option {} or the environment variable {}",
+                                          host.GetString("credentials"), option, variable));
   }
   return value;
 }
@@ -34,7 +35,8 @@ std::string RequiredSetting(const chronik::sdk::Host& host, const char* option, 
 std::string CheckedServiceUrl(const std::string& name, std::string url) {
   const std::optional<Url> parsed = ParseUrl(url);
   if (!parsed || parsed->has_user_info || parsed->has_query) {
-    throw Error(CHR_E_CONFIG, name + ": " + QuoteUrl(url) + " must be an http or https URL without user or query");
+    throw Error(CHR_E_CONFIG,
+                std::format("{}: {} must be an http or https URL without user or query", name, QuoteUrl(url)));
   }
   while (url.ends_with('/')) url.pop_back();
   return url;

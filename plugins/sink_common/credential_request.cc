@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/sink_common/credential_request.h"
 
+#include <format>
+
 #include "plugins/sink_common/http_client.h"
 #include "plugins/sink_common/redaction.h"
 #include "plugins/sink_common/retrier.h"
@@ -47,7 +49,7 @@ std::string SendCredentialRequest(const chronik::sdk::Host& host, const Credenti
   const ServiceError error = ErrorOf(request, response);
   const std::string detail =
       (error.code.empty() ? "" : " " + error.code) + (error.message.empty() ? "" : ": " + error.message);
-  const std::string text = prefix + "HTTP " + std::to_string(response.status) + Redact(detail, {request.token});
+  const std::string text = std::format("{}HTTP {}{}", prefix, response.status, Redact(detail, {request.token}));
   if (request.is_azure_metadata && (response.status == 404 || response.status == 410)) throw ServiceUpdating(text);
   throw Error(StatusOfServiceError(response, error.code), text);
 }

@@ -2,6 +2,7 @@
 #include "plugins/sink_common/part_writer.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 namespace chronik_sink_common {
@@ -31,8 +32,9 @@ void PartWriter::Write(std::span<const std::byte> bytes) {
 
 void PartWriter::Commit(uint64_t size, uint32_t crc32c) {
   if (size != digest_.size() || crc32c != digest_.crc32c()) {
-    throw Error(CHR_E_CORRUPT, key_ + ": " + std::to_string(digest_.size()) + " bytes arrived, and they are not the " +
-                                   std::to_string(size) + " with the checksum of the commit");
+    throw Error(CHR_E_CORRUPT,
+                std::format("{}: {} bytes arrived, and they are not the {} with the checksum of the commit", key_,
+                            digest_.size(), size));
   }
   const ObjectTrailer::Bytes trailer = ObjectTrailer::Encode(digest_);
   if (parts_ == 0) {

@@ -2,6 +2,7 @@
 #include "plugins/sink_common/range_reader.h"
 
 #include <algorithm>
+#include <format>
 
 namespace chronik_sink_common {
 
@@ -20,7 +21,7 @@ RangeReader::RangeReader(const chronik::sdk::Host& host, GetRange get, std::stri
   Fetch(size == 0 ? read_bytes_ : std::min<uint64_t>(size, read_bytes_));
   if (object_bytes_ < ObjectTrailer::kSize) throw Error(CHR_E_CORRUPT, key_ + " is too short for an object");
   const uint64_t data_bytes = object_bytes_ - ObjectTrailer::kSize;
-  if (offset > data_bytes) throw Error(CHR_E_RANGE, key_ + " has " + std::to_string(data_bytes) + " bytes");
+  if (offset > data_bytes) throw Error(CHR_E_RANGE, std::format("{} has {} bytes", key_, data_bytes));
   end_ = size == 0 || size > data_bytes - offset ? data_bytes : offset + size;
   whole_ = offset == 0 && end_ == data_bytes;
   if (whole_ && end_ == 0) Verify();

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/sink_common/ranged_get.h"
 
+#include <format>
+
 #include "plugins/sink_common/response_body.h"
 
 namespace chronik_sink_common {
 
 void RequestRange(uint64_t offset, std::span<std::byte> into, const std::string& etag, HttpRequest* request) {
-  request->headers.push_back("Range: bytes=" + std::to_string(offset) + "-" + std::to_string(offset + into.size() - 1));
+  request->headers.push_back(std::format("Range: bytes={}-{}", offset, offset + into.size() - 1));
   if (!etag.empty()) request->headers.push_back("If-Match: " + etag);
   request->into = into;
 }

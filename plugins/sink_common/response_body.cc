@@ -2,6 +2,7 @@
 #include "plugins/sink_common/response_body.h"
 
 #include <charconv>
+#include <format>
 
 #include "plugins/sink_common/xml.h"
 
@@ -52,12 +53,12 @@ std::string RangeDefect(const HttpResponse& response, uint64_t offset) {
   const std::optional<ContentRange> range = ParseContentRange(response.Header("content-range"));
   if (!range) return "the Content-Range header is missing or malformed";
   if (range->first != offset) {
-    return "the range starts at " + std::to_string(range->first) + " instead of " + std::to_string(offset);
+    return std::format("the range starts at {} instead of {}", range->first, offset);
   }
   if (response.overflowed) return "the response body is longer than the requested range";
   const uint64_t announced = range->last - range->first + 1;
   if (response.into_bytes == announced) return "";
-  return "received " + std::to_string(response.into_bytes) + " bytes of a range of " + std::to_string(announced);
+  return std::format("received {} bytes of a range of {}", response.into_bytes, announced);
 }
 
 std::string DocumentDefect(std::string_view body, bool required) {

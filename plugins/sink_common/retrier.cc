@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <condition_variable>
+#include <format>
 #include <mutex>
 #include <random>
 
@@ -48,7 +49,7 @@ void Retrier::Run(const std::function<std::optional<Failure>()>& attempt, const 
     const uint64_t pause_ns = static_cast<uint64_t>(pause.count()) * 1'000'000;
     const uint64_t extended_ns = std::max(timeout_ns_, static_cast<uint64_t>(failure->retry_time_min.count()));
     if (!failure->retry || timeout_ns_ == 0 || host_.MonoNs() + pause_ns - began > extended_ns) {
-      throw Error(failure->status, failure->text + ", try " + std::to_string(attempts));
+      throw Error(failure->status, std::format("{}, try {}", failure->text, attempts));
     }
     retries_.Add();
     Sleep(pause, stop);

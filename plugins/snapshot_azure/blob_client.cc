@@ -2,6 +2,7 @@
 #include "plugins/snapshot_azure/blob_client.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "plugins/sink_common/credential_request.h"
@@ -44,11 +45,11 @@ common::Range BlobClient::Get(const std::string& key, uint64_t offset, std::span
                               const std::string& etag, const std::stop_token& stop) {
   Call call = NewCall("GetBlob", "GET", key, 206);
   common::RequestRange(offset, into, etag, &call.request);
-  const std::string context = name_ + "/" + prefix_ + key + ": ";
+  const std::string context = std::format("{}/{}{}: ", name_, prefix_, key);
   call.defect = [&](const HttpResponse& response) {
     // For a range that starts at the blob's end, Azurite responds with an empty 206 instead of 416.
-    if (response.Header("content-range").ends_with("/" + std::to_string(offset))) {
-      throw Error(CHR_E_RANGE, context + "the blob ends at " + std::to_string(offset));
+    if (response.Header("content-range").ends_with(std::format("/{}", offset))) {
+      throw Error(CHR_E_RANGE, std::format("{}the blob ends at {}", context, offset));
     }
     return common::RangeDefect(response, offset);
   };
@@ -137,8 +138,8 @@ HttpResponse BlobClient::Do(Call call, const std::stop_token& stop) {
     std::optional<Failure> failure = Attempt(call, stop, &response);
     if (!failure) return failure;
     // The key comes last, because the host truncates long messages.
-    failure->text = name_ + ": " + call.operation + ": " + failure->text;
-    if (!call.key.empty()) failure->text += " (" + prefix_ + call.key + ")";
+    failure->text = std::format("{}: {}: {}", name_, call.operation, failure->text);
+    if (!call.key.empty()) failure->text += std::format(" ({}{})", prefix_, call.key);
     return failure;
   };
   retrier_.Run(attempt, stop);
@@ -164,7 +165,7 @@ std::optional<Failure> BlobClient::Attempt(Call& call, const std::stop_token& st
   }
   Failure failure = BlobFailure(*response, grant);
   if (response->status / 100 == 2) {
-    failure.text += " instead of " + std::to_string(call.success) + "; is the endpoint a blob service?";
+    failure.text += std::format(" instead of {}; is the endpoint a blob service?", call.success);
   }
   const bool unauthenticated = response->status == 401 || response->Header("x-ms-error-code") == "AuthenticationFailed";
   if (unauthenticated && authorizer_.Invalidate(grant)) failure.retry = !std::exchange(call.token_rejected, true);

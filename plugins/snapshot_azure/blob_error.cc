@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_azure/blob_error.h"
 
+#include <format>
+
 #include "plugins/sink_common/redaction.h"
 #include "plugins/sink_common/service_response.h"
 
@@ -32,7 +34,7 @@ common::Failure BlobFailure(const common::HttpResponse& response, const Authoriz
   const common::ServiceError error = common::ParseServiceError(response.text);
   std::string code = response.Header("x-ms-error-code");
   if (code.empty()) code = error.code;
-  std::string text = response.status == 0 ? response.failure : "HTTP " + std::to_string(response.status);
+  std::string text = response.status == 0 ? response.failure : std::format("HTTP {}", response.status);
   if (!code.empty()) text += " " + code;
   if (response.status == 401 || response.status == 403) text += " for " + grant.description;
   if (!error.message.empty()) text += ": " + error.message;

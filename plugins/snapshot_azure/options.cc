@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_azure/options.h"
 
+#include <format>
+
 #include "plugins/sink_common/access_token.h"
 #include "plugins/sink_common/credential_inputs.h"
 #include "plugins/sink_common/redaction.h"
@@ -31,8 +33,7 @@ void ValidateName(const Host& host, const char* key, size_t size_max, const std:
   if (name.size() >= 3 && name.size() <= size_max && invalid == std::string::npos) return;
   // A pasted key, SAS or connection string has an equals sign.
   const std::string shown = name.find('=') == std::string::npos ? common::QuoteUrl(name) : "the value";
-  throw Error(CHR_E_CONFIG,
-              std::string(key) + ": " + shown + " must be 3 to " + std::to_string(size_max) + " " + description);
+  throw Error(CHR_E_CONFIG, std::format("{}: {} must be 3 to {} {}", key, shown, size_max, description));
 }
 
 }  // namespace
@@ -47,8 +48,7 @@ void ValidateOptions(const Host& host) {
   const std::string source(host.GetString("credentials"));
   for (const auto& [key, sources] : kSourceOptions) {
     if (host.GetString(key).empty() || sources.find(source) != std::string_view::npos) continue;
-    throw Error(CHR_E_CONFIG, std::string(key) + ": applies only to " + std::string(sources) +
-                                  ", not to credentials = \"" + source + "\"");
+    throw Error(CHR_E_CONFIG, std::format("{}: applies only to {}, not to credentials = \"{}\"", key, sources, source));
   }
   if (host.GetString("endpoint").find(';') != std::string_view::npos) {
     throw Error(CHR_E_CONFIG, "endpoint: must be a URL, not a connection string");

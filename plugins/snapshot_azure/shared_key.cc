@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_azure/shared_key.h"
 
+#include <format>
+
 #include <chronik/sdk/base64.h>
 
 #include "plugins/sink_common/signing.h"
@@ -22,8 +24,8 @@ std::string SharedKeyHeader(const std::string& account, const std::string& key,
   }
   text += "/" + account + chronik_sink_common::ParseUrl(request.url).value().path;
   for (const auto& [name, value] : request.query) text += "\n" + name + ":" + value;
-  return "Authorization: SharedKey " + account + ":" +
-         chronik::sdk::EncodeBase64(chronik_sink_common::HmacSha256(key, text));
+  return std::format("Authorization: SharedKey {}:{}", account,
+                     chronik::sdk::EncodeBase64(chronik_sink_common::HmacSha256(key, text)));
 }
 
 }  // namespace chronik_snapshot_azure

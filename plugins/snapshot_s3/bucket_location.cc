@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_s3/bucket_location.h"
 
+#include <format>
+
 #include "plugins/sink_common/url.h"
 #include "plugins/sink_common/xml.h"
 
@@ -28,7 +30,7 @@ std::string BucketLocationAdvice(const HttpResponse& response, const std::string
   if (actual_region.empty()) actual_region = ElementText(response.text, "Region");
   std::string advice;
   if (!actual_region.empty() && actual_region != region)
-    advice = "set region to " + actual_region + " (now " + region + ")";
+    advice = std::format("set region to {} (now {})", actual_region, region);
   if (response.status != 301) return advice;
   const std::string endpoint = NamedEndpoint(response, bucket);
   advice += advice.empty() ? "set endpoint to " : " and endpoint to ";

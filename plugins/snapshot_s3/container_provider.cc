@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_s3/container_provider.h"
 
+#include <format>
+
 #include <chronik/sdk/aws.h>
 
 #include "plugins/sink_common/credential_inputs.h"
@@ -19,12 +21,13 @@ constexpr const char* kFullUriVariable = "AWS_CONTAINER_CREDENTIALS_FULL_URI";
 std::string FullContainerUrl() {
   std::string full = EnvironmentVariable(kFullUriVariable);
   if (full.empty()) {
-    throw Error(CHR_E_CONFIG, std::string("credentials = \"container\" needs the environment variable ") +
-                                  kRelativeUriVariable + " or " + kFullUriVariable);
+    throw Error(CHR_E_CONFIG, std::format("credentials = \"container\" needs the environment variable {} or {}",
+                                          kRelativeUriVariable, kFullUriVariable));
   }
   if (const std::optional<Url> url = ParseUrl(full); !url || !IsAllowedContainerUrl(*url)) {
-    throw Error(CHR_E_CONFIG, std::string(kFullUriVariable) + ": " + QuoteUrl(full) +
-                                  " must be https, or http to loopback or the ECS or EKS agent, without a user");
+    throw Error(CHR_E_CONFIG,
+                std::format("{}: {} must be https, or http to loopback or the ECS or EKS agent, without a user",
+                            kFullUriVariable, QuoteUrl(full)));
   }
   return full;
 }

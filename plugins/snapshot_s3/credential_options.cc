@@ -2,6 +2,7 @@
 #include "plugins/snapshot_s3/credential_options.h"
 
 #include <algorithm>
+#include <format>
 #include <vector>
 
 #include "plugins/sink_common/credential_inputs.h"
@@ -51,8 +52,8 @@ std::vector<SourceOption> UnusedOptions(const Host& host) {
 }
 
 std::string UnusedOptionMessage(const Host& host, const SourceOption& option) {
-  return std::string(option.key) + ": applies only to credentials = \"" + std::string(option.source) + "\", not \"" +
-         std::string(host.GetString("credentials")) + "\"";
+  return std::format("{}: applies only to credentials = \"{}\", not \"{}\"", option.key, option.source,
+                     host.GetString("credentials"));
 }
 
 }  // namespace

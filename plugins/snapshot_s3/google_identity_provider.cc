@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_s3/google_identity_provider.h"
 
+#include <format>
+
 #include "plugins/sink_common/access_token.h"
 
 namespace chronik_snapshot_s3 {
@@ -19,8 +21,8 @@ std::string GoogleMetadataUrl(const chronik::sdk::Host& host) {
 void GoogleIdentityProvider::Validate(const chronik::sdk::Host& host) {
   chronik_sink_common::RequireSafeForTokens("endpoint", std::string(host.GetString("endpoint")));
   const auto reject = [&host](const char* key, const char* why) {
-    throw chronik::sdk::Error(CHR_E_CONFIG, std::string(key) + ": \"" + std::string(host.GetString(key)) + "\" " + why +
-                                                " with credentials = \"google_identity\"");
+    throw chronik::sdk::Error(CHR_E_CONFIG, std::format("{}: \"{}\" {} with credentials = \"google_identity\"", key,
+                                                        host.GetString(key), why));
   };
   // Cloud Storage honours x-amz headers only in requests with an AWS signature.
   if (host.GetString("checksum") == "crc32c") reject("checksum", "is not supported");

@@ -2,6 +2,7 @@
 #include "plugins/snapshot_s3/mock_bucket.h"
 
 #include <algorithm>
+#include <format>
 
 namespace chronik_snapshot_s3 {
 namespace {
@@ -96,8 +97,7 @@ MockResponse MockBucket::ReadRange(const MockRequest& request) const {
   if (first >= bytes.size()) return ErrorReply(416, "InvalidRange");
   const size_t last = std::min<size_t>(std::stoul(range.substr(range.find('-') + 1)), bytes.size() - 1);
   return Reply(206, bytes.substr(first, last - first + 1),
-               {kMockEtag, "Content-Range: bytes " + std::to_string(first) + "-" + std::to_string(last) + "/" +
-                               std::to_string(bytes.size())});
+               {kMockEtag, std::format("Content-Range: bytes {}-{}/{}", first, last, bytes.size())});
 }
 
 MockResponse MockBucket::Complete(const MockRequest& request) {

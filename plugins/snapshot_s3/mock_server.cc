@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <optional>
 #include <sstream>
 #include <system_error>
@@ -68,7 +69,7 @@ std::optional<MockRequest> ReceiveRequest(int socket) {
 }
 
 std::string ResponseHead(int status, const std::vector<std::string>& headers) {
-  std::string head = "HTTP/1.1 " + std::to_string(status) + " Mock\r\nDate: Sat, 31 Jan 2026 12:00:00 GMT\r\n";
+  std::string head = std::format("HTTP/1.1 {} Mock\r\nDate: Sat, 31 Jan 2026 12:00:00 GMT\r\n", status);
   for (const std::string& header : headers) head += header + "\r\n";
   return head;
 }
@@ -81,7 +82,7 @@ std::string MockRequest::Header(const std::string& name) const {
 }
 
 MockResponse Reply(int status, const std::string& body, const std::vector<std::string>& headers) {
-  return {ResponseHead(status, headers) + "Content-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body};
+  return {std::format("{}Content-Length: {}\r\n\r\n{}", ResponseHead(status, headers), body.size(), body)};
 }
 
 MockResponse ReplyAndClose(int status, const std::string& body, const std::vector<std::string>& headers) {
@@ -102,7 +103,7 @@ MockServer::MockServer(Handler handler) : handler_(std::move(handler)), listener
       ::getsockname(listener_, generic, &size) != 0) {
     throw std::system_error(errno, std::generic_category(), "cannot listen on loopback");
   }
-  authority_ = "127.0.0.1:" + std::to_string(ntohs(address.sin_port));
+  authority_ = std::format("127.0.0.1:{}", ntohs(address.sin_port));
   acceptor_ = std::thread([this] { Accept(); });
 }
 

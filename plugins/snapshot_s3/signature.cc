@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_s3/signature.h"
 
+#include <format>
+
 #include <chronik/sdk/aws.h>
 
 #include "plugins/sink_common/signing.h"
@@ -33,9 +35,9 @@ void SignV4(const Credentials& credentials, const std::string& region, std::time
   }
   canonical += "\n" + names + "\n" + kUnsignedPayload;
 
-  request->headers.push_back("Authorization: AWS4-HMAC-SHA256 Credential=" + signer.Credential(credentials.access_key) +
-                             ", SignedHeaders=" + names +
-                             ", Signature=" + signer.Signature(credentials.secret_key, canonical));
+  request->headers.push_back(std::format(
+      "Authorization: AWS4-HMAC-SHA256 Credential={}, SignedHeaders={}, Signature={}",
+      signer.Credential(credentials.access_key), names, signer.Signature(credentials.secret_key, canonical)));
 }
 
 }  // namespace chronik_snapshot_s3

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cctype>
 #include <chrono>
+#include <format>
 #include <sstream>
 
 #include "plugins/sink_common/url.h"
@@ -40,7 +41,7 @@ std::vector<std::string> ReadHeaders(const std::string& path) {
   std::erase_if(lines, [](const std::string& line) { return line.starts_with('#'); });
   for (size_t i = 0; i < lines.size(); ++i) {
     if (!IsHeader(lines[i]))
-      throw sdk::UnusableFile("headers_file", path, "header " + std::to_string(i + 1) + " is not 'Name: value'");
+      throw sdk::UnusableFile("headers_file", path, std::format("header {} is not 'Name: value'", i + 1));
   }
   return lines;
 }
@@ -114,7 +115,7 @@ void Collector::DeliverMany(std::span<const sdk::ClientPush> pushes) {
   // A batch needs no such probe, because the host splits it.
   const bool bad_push =
       status == kContentTooLarge || (status == kBadRequest && (pushes.size() > 1 || IsSuccess(Post("", headers))));
-  throw sdk::Error(bad_push ? CHR_E_INVALID : CHR_E_IO, url_ + ": HTTP status " + std::to_string(status));
+  throw sdk::Error(bad_push ? CHR_E_INVALID : CHR_E_IO, std::format("{}: HTTP status {}", url_, status));
 }
 
 void Collector::ReportPartialSuccess(const std::vector<std::string>& own_headers) const {
@@ -125,7 +126,7 @@ void Collector::ReportPartialSuccess(const std::vector<std::string>& own_headers
   const std::string_view reason = QuotesHeaders(partial.message, own_headers)
                                       ? "its message may quote headers_file, and is not shown"
                                       : partial.message.substr(0, kShownBytesMax);
-  host_.Warn(url_ + " rejected " + std::to_string(partial.rejected_points) + " data points: " + std::string(reason));
+  host_.Warn(std::format("{} rejected {} data points: {}", url_, partial.rejected_points, reason));
 }
 
 long Collector::Post(const std::string& body, const std::vector<std::string>& own_headers) {
@@ -143,7 +144,7 @@ long Collector::Post(const std::string& body, const std::vector<std::string>& ow
   if (code != CURLE_OK) throw sdk::RetryLater(url_ + ": " + transfer_.Explain(code));
   const long status = transfer_.status();
   if (IsRetryable(status))
-    throw sdk::RetryLater(url_ + ": HTTP status " + std::to_string(status), RetryAfterOf(transfer_));
+    throw sdk::RetryLater(std::format("{}: HTTP status {}", url_, status), RetryAfterOf(transfer_));
   return status;
 }
 

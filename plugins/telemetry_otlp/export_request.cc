@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <format>
 #include <map>
 #include <set>
 #include <utility>
@@ -120,7 +121,7 @@ void AppendPush(const sdk::ClientPush& push, size_t bytes_max, std::string& requ
     request += FieldHeader(kResourceMetrics, resource.size() + one.scopes.size() + one.schema_url.size());
     request.append(resource).append(one.scopes).append(one.schema_url);
     if (request.size() > bytes_max)
-      throw sdk::Error(CHR_E_INVALID, "the labels add more than " + std::to_string(kGrowthBytesMax) + " bytes");
+      throw sdk::Error(CHR_E_INVALID, std::format("the labels add more than {} bytes", kGrowthBytesMax));
   };
   ResourceMetrics pending;
   ForEachField(push.otlp, kResourceMetrics, [&](std::string_view message) {

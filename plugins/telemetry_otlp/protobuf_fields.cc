@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/telemetry_otlp/protobuf_fields.h"
 
+#include <format>
+
 #include <chronik/sdk/guard.h>
 #include <chronik/sdk/varint.h>
 
@@ -25,7 +27,7 @@ uint64_t TakeNumber(std::string_view& message) {
 }
 
 std::string_view TakeBytes(std::string_view& message, uint64_t size) {
-  if (size > message.size()) Malformed("a field of " + std::to_string(size) + " bytes is cut short");
+  if (size > message.size()) Malformed(std::format("a field of {} bytes is cut short", size));
   const std::string_view taken = message.substr(0, size);
   message.remove_prefix(size);
   return taken;
@@ -41,14 +43,13 @@ struct AnyField {
 AnyField TakeAnyField(std::string_view& message) {
   const uint64_t key = TakeNumber(message);
   AnyField field{.number = key >> kTypeBits, .type = key & ((1U << kTypeBits) - 1)};
-  if (field.number == 0 || field.number > kFieldMax)
-    Malformed("a field has the number " + std::to_string(field.number));
+  if (field.number == 0 || field.number > kFieldMax) Malformed(std::format("a field has the number {}", field.number));
   switch (field.type) {
     case kVarint: field.varint = TakeNumber(message); break;
     case kFixed64: TakeBytes(message, sizeof(uint64_t)); break;
     case kFixed32: TakeBytes(message, sizeof(uint32_t)); break;
     case kLengthDelimited: field.content = TakeBytes(message, TakeNumber(message)); break;
-    default: Malformed("a field has the wire type " + std::to_string(field.type));
+    default: Malformed(std::format("a field has the wire type {}", field.type));
   }
   return field;
 }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <format>
 #include <string>
 #include <utility>
 
@@ -43,7 +44,7 @@ class PeerStatus {
     if (inbound_failure_ == loss) return;
     if (!connected) return ReportDown(inbound_failure_, loss);
     if (std::exchange(refusal_, loss.why) != loss.why)
-      log_.Warn("another that claims to be node " + std::to_string(id_) + " is " + loss.why);
+      log_.Warn(std::format("another that claims to be node {} is {}", id_, loss.why));
   }
 
  private:

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <format>
 #include <string>
 
 #include <chronik/sdk/host.h>
@@ -30,7 +31,7 @@ class QuietLog {
       return;
     }
     next_ns_ = now_ns + 1'000'000'000;
-    host_.Warn(left_out_ == 0 ? text : text + " (and " + std::to_string(left_out_) + " more such warnings)");
+    host_.Warn(left_out_ == 0 ? text : std::format("{} (and {} more such warnings)", text, left_out_));
     left_out_ = 0;
   }
 

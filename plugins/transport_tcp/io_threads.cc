@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <boost/asio/steady_timer.hpp>
 #include <exception>
+#include <format>
 
 #include <chronik/sdk/thread.h>
 
@@ -30,7 +31,7 @@ std::shared_ptr<boost::asio::io_context> IoThreads::Choose(size_t threads_max) {
 }
 
 void IoThreads::StartOne() {
-  const std::string name = "tcp-io-" + std::to_string(workers_.size());
+  const std::string name = std::format("tcp-io-{}", workers_.size());
   Worker& worker = workers_.emplace_back();
   try {
     // The first I/O object opens the loop's descriptors. That may fail, and must not in the middle of a move.
@@ -38,7 +39,7 @@ void IoThreads::StartOne() {
     worker.thread = chronik::sdk::StartThread([this, name, &loop = *worker.loop] { RunLoop(loop, name, log_); });
   } catch (const std::exception& e) {
     workers_.pop_back();
-    log_.Warn("cannot start the thread " + name + ": " + e.what());
+    log_.Warn(std::format("cannot start the thread {}: {}", name, e.what()));
   }
 }
 

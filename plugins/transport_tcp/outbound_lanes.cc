@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/transport_tcp/outbound_lanes.h"
 
+#include <format>
 #include <utility>
 
 namespace chronik_transport_tcp {
@@ -53,7 +54,7 @@ void OutboundLanes::OnDialled(uint32_t lane, std::shared_ptr<Connection> connect
   dialer_.reset();
   if (connection != nullptr) return AddStripe(lane, std::move(connection));
   next_dial_ns_ = env_.host.MonoNs() + kStripeRetryNs;
-  env_.log.Warn("cannot add a connection to node " + std::to_string(listener_.node_id) + ": " + failure);
+  env_.log.Warn(std::format("cannot add a connection to node {}: {}", listener_.node_id, failure));
 }
 
 void OutboundLanes::Close() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "apicurio_ids.h"
 
+#include <format>
+
 namespace chronik_validator_schema {
 namespace {
 
@@ -13,10 +15,10 @@ std::optional<int64_t> FindInArtifact(RegistryConnection& connection, const std:
                                       const std::string& artifact, int64_t global_id) {
   constexpr size_t kPageSize = 500;
   constexpr size_t kVersionsMax = 100'000;
-  const std::string versions = api + "/groups/" + sdk::PercentEncode(group) + "/artifacts/" +
-                               sdk::PercentEncode(artifact) + "/versions?limit=" + std::to_string(kPageSize);
+  const std::string versions = std::format("{}/groups/{}/artifacts/{}/versions?limit={}", api,
+                                           sdk::PercentEncode(group), sdk::PercentEncode(artifact), kPageSize);
   for (size_t offset = 0; offset < kVersionsMax; offset += kPageSize) {
-    Response response = connection.Get(versions + "&offset=" + std::to_string(offset));
+    Response response = connection.Get(std::format("{}&offset={}", versions, offset));
     if (SaysNotFound(response)) break;
     const Json page = response.Take();
     RequireForm(Member(page, "versions").is_array());

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "batch_check.h"
 
+#include <format>
+
 namespace chronik_validator_schema {
 namespace {
 
@@ -21,8 +23,7 @@ BatchCheck::BatchCheck(sdk::Validation& batch, Limits limits, Serializers serial
 
 void BatchCheck::Run() {
   if (!FindSchemas())
-    return batch_.GiveUp("a batch with more than " + std::to_string(kSchemasOfABatchMax) +
-                         " schemas cannot be checked");
+    return batch_.GiveUp(std::format("a batch with more than {} schemas cannot be checked", kSchemasOfABatchMax));
   // No payload is read while a schema is on its way, so that the response names all wrong records.
   for (const auto& [key, lookup] : lookups_) {
     if (lookup.is_loading) throw sdk::Error(CHR_E_BUSY, lookup.reason);
@@ -80,8 +81,7 @@ void BatchCheck::CheckPart(const chr_record& record, const Part& part) {
   if (lookup.outcome == Lookup::kUncheckable) walk_.GiveUp(lookup.reason);
   walk_.Require(lookup.outcome == Lookup::kFound, lookup.reason);
   if (bytes.size() > record_bytes_max_)
-    walk_.GiveUp("it has " + std::to_string(bytes.size()) + " bytes; record_size_max is " +
-                 std::to_string(record_bytes_max_));
+    walk_.GiveUp(std::format("it has {} bytes; record_size_max is {}", bytes.size(), record_bytes_max_));
   walk_.Spend(bytes.size());
   if (part.from_file) return lookup.schema->Check({}, bytes, walk_);
   CheckPayload(*lookup.schema, frame, bytes);

@@ -3,6 +3,7 @@
 
 #include <curl/curl.h>
 
+#include <format>
 #include <utility>
 #include <vector>
 
@@ -81,7 +82,7 @@ const Json& JsonDocuments::TargetOf(const Json& schema, std::string_view keyword
     const auto anchor = by_uri_.find(*ScopeOf(*document).base + "#" + fragment);
     if (anchor != by_uri_.end()) return *anchor->second;
   }
-  throw BadSchema(std::string(keyword) + " '" + reference + "' is not in the schema or its references");
+  throw BadSchema(std::format("{} '{}' is not in the schema or its references", keyword, reference));
 }
 
 std::optional<std::string> JsonDocuments::DynamicAnchorOf(const Json& schema, std::string_view keyword) {

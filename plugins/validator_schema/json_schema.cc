@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <boost/json/monotonic_resource.hpp>
+#include <format>
 
 #include "json_documents.h"
 #include "json_node.h"
@@ -133,8 +134,7 @@ class JsonSchema final : public Schema {
   // The node is filled in later, so that cycles and long chains of $ref need no recursion.
   const JsonNode* NodeOf(const Json& schema) {
     const auto [node, is_new] = nodes_.try_emplace(&schema);
-    if (nodes_.size() > kSubschemasMax)
-      throw BadSchema("it has more than " + std::to_string(kSubschemasMax) + " subschemas");
+    if (nodes_.size() > kSubschemasMax) throw BadSchema(std::format("it has more than {} subschemas", kSubschemasMax));
     if (is_new) unread_.push_back(&schema);
     return &node->second;
   }
@@ -148,8 +148,7 @@ class JsonSchema final : public Schema {
     const auto engines =
         patterns_.size() < kLinearPatternsMax ? Pattern::Engines::kBoth : Pattern::Engines::kBacktracking;
     const Pattern& pattern = patterns_.try_emplace(text, text, engines).first->second;
-    if (patterns_.size() > kPatternsMax)
-      throw BadSchema("it has more than " + std::to_string(kPatternsMax) + " patterns");
+    if (patterns_.size() > kPatternsMax) throw BadSchema(std::format("it has more than {} patterns", kPatternsMax));
     return &pattern;
   }
 

@@ -7,6 +7,7 @@
 #include <google/protobuf/io/tokenizer.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
+#include <format>
 #include <utility>
 
 #include "protobuf_editions.h"
@@ -17,7 +18,7 @@ namespace {
 
 struct FirstError : pb::io::ErrorCollector, pb::DescriptorPool::ErrorCollector {
   void AddError(int line, int /*column*/, const std::string& message) override {
-    if (text.empty()) text = "line " + std::to_string(line + 1) + ": " + message;
+    if (text.empty()) text = std::format("line {}: {}", line + 1, message);
   }
   void AddError(const std::string& /*file*/, const std::string& element, const pb::Message* /*descriptor*/,
                 ErrorLocation /*location*/, const std::string& message) override {

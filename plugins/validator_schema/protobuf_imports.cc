@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protobuf_imports.h"
 
+#include <format>
 #include <utility>
 
 namespace chronik_validator_schema {
@@ -55,7 +56,7 @@ std::optional<std::string> CommonImport(std::string_view name) {
   for (const auto& [file, declarations] : kDeclarations) {
     if (name != file) continue;
     const std::string package = name.starts_with("google/") ? "google.type" : "confluent.type";
-    return "syntax = 'proto3'; package " + package + "; " + declarations;
+    return std::format("syntax = 'proto3'; package {}; {}", package, declarations);
   }
   return std::nullopt;
 }

@@ -5,6 +5,7 @@
 
 #include <google/protobuf/wire_format_lite.h>
 
+#include <format>
 #include <utility>
 #include <vector>
 
@@ -74,7 +75,7 @@ void SkipReservedField(uint32_t tag, WireReader& in, Walk& walk) {
   const std::string_view rest = in.rest();
   pb::io::CodedInputStream stream(reinterpret_cast<const uint8_t*>(rest.data()), static_cast<int>(rest.size()));
   if (!Wire::SkipField(&stream, tag))
-    walk.Fail("has a malformed value in its reserved field " + std::to_string(Wire::GetTagFieldNumber(tag)));
+    walk.Fail(std::format("has a malformed value in its reserved field {}", Wire::GetTagFieldNumber(tag)));
   walk.Spend(in.Take(stream.CurrentPosition()).size());
 }
 
@@ -94,7 +95,7 @@ void CheckMessage(const pb::Descriptor& type, WireReader& in, Walk& walk, uint32
     } else if (type.IsReservedNumber(number)) {
       SkipReservedField(static_cast<uint32_t>(tag), in, walk);
     } else {
-      walk.Fail("has field " + std::to_string(number) + ", which " + type.full_name() + " lacks");
+      walk.Fail(std::format("has field {}, which {} lacks", number, type.full_name()));
     }
   }
   walk.Spend(tracked);

@@ -2,6 +2,7 @@
 #include "references.h"
 
 #include <boost/json/serialize.hpp>
+#include <format>
 #include <set>
 
 namespace chronik_validator_schema {
@@ -14,12 +15,12 @@ struct Gathering {
     const Json& schema = Member(description, "schema");
     std::string text = schema.is_structured() ? json::serialize(schema) : StringOf(schema, "schema");
     bytes += name.size() + text.size();
-    if (bytes > kSchemaBytesMax) throw BadSchema("it has more than " + std::to_string(kSchemaBytesMax) + " bytes");
+    if (bytes > kSchemaBytesMax) throw BadSchema(std::format("it has more than {} bytes", kSchemaBytesMax));
     if (const Json& references = Member(description, "references"); !references.is_null()) {
       for (const Json& reference : ArrayOf(references, "references")) {
         const auto [other, is_new] = names.insert(StringMember(reference, "name"));
         if (names.size() > kReferencesMax)
-          throw BadSchema("it has more than " + std::to_string(kReferencesMax) + " references");
+          throw BadSchema(std::format("it has more than {} references", kReferencesMax));
         if (is_new) Add(*other, describe(reference));
       }
     }

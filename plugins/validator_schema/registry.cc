@@ -2,12 +2,13 @@
 #include "registry.h"
 
 #include <algorithm>
+#include <format>
 
 namespace chronik_validator_schema {
 namespace {
 
 std::string Explain(const RegistrySettings& instance, const std::exception& error) {
-  return "schema registry " + instance.url + ": " + error.what();
+  return std::format("schema registry {}: {}", instance.url, error.what());
 }
 
 }  // namespace

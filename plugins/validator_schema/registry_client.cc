@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "registry_client.h"
 
+#include <format>
+
 #include <boost/endian/conversion.hpp>
 #include <boost/uuid/uuid_io.hpp>
 
@@ -65,7 +67,7 @@ Fetched RegistryClient::Fetch(const SchemaKey& key) {
 RegisteredSchema RegistryClient::Read(std::string_view id) {
   const SchemaId parsed{static_cast<SchemaId::Kind>(id.front()), id.substr(1)};
   for (const Number& number : NumbersOf(parsed, {})) {
-    Fetched fetched = FetchNumber(number.value, {number.context, "*"}, "id " + std::to_string(number.value));
+    Fetched fetched = FetchNumber(number.value, {number.context, "*"}, std::format("id {}", number.value));
     if (fetched.outcome != Fetched::kFound) throw BadSchema(fetched.reason);
     return std::move(fetched.schema);
   }
@@ -113,7 +115,7 @@ std::vector<RegistryClient::Number> RegistryClient::NumbersOfGuid(std::string_vi
 }
 
 Fetched RegistryClient::FetchNumber(int64_t number, const Subject& subject, const std::string& name) {
-  const std::string path = "/schemas/ids/" + std::to_string(number);
+  const std::string path = std::format("/schemas/ids/{}", number);
   const std::string query = QueryFor(subject);
   const Json description = Describe(query.empty() ? path : path + "?" + query);
   if (description.is_null()) return {Fetched::kAbsent, name + " is not in the registry"};
@@ -149,7 +151,7 @@ RegisteredSchema RegistryClient::WithReferences(const Json& description, const s
     const Json& number = Member(reference, "version");
     const std::string version = number == -1 ? "latest" : std::to_string(CountOf(number, "version"));
     Json found = Describe("/subjects/" + sdk::PercentEncode(subject) + "/versions/" + version + "?deleted=true");
-    if (found.is_null()) throw BadSchema("version " + version + " of " + subject + " is not in the registry");
+    if (found.is_null()) throw BadSchema(std::format("version {} of {} is not in the registry", version, subject));
     return found;
   });
   const Json& type = Member(description, "schemaType");

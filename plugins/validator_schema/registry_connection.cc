@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "registry_connection.h"
 
+#include <format>
+
 #include <chronik/sdk/secret_file.h>
 
 #include "references.h"
@@ -9,8 +11,8 @@ namespace chronik_validator_schema {
 
 Json Response::Take() {
   if (status != kHttpOk)
-    throw std::runtime_error("HTTP status " + std::to_string(status) +
-                             (status == kHttpUnauthorized ? ": the login is missing or wrong" : ""));
+    throw std::runtime_error(
+        std::format("HTTP status {}{}", status, status == kHttpUnauthorized ? ": the login is missing or wrong" : ""));
   RequireForm(body.is_structured());
   return std::move(body);
 }

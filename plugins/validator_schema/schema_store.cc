@@ -7,6 +7,7 @@
 #include <array>
 #include <boost/algorithm/hex.hpp>
 #include <boost/json/serialize.hpp>
+#include <format>
 #include <fstream>
 
 #include "references.h"
@@ -65,7 +66,7 @@ std::string SchemaStore::Save(const SchemaKey& key, const RegisteredSchema& sche
   // The file system's own clock is coarser than started_.
   if (!error) fs::last_write_time(temporary, Clock::now(), error);
   if (!error) fs::rename(temporary, PathOf(key), error);
-  return error ? "cannot store a schema in " + directory_.string() + ": " + error.message() : "";
+  return error ? std::format("cannot store a schema in {}: {}", directory_.string(), error.message()) : "";
 }
 
 void SchemaStore::Remove(const SchemaKey& key) {

@@ -2,6 +2,7 @@
 #include "schema_table.h"
 
 #include <algorithm>
+#include <format>
 
 namespace chronik_validator_schema {
 namespace {
@@ -56,7 +57,7 @@ std::string SchemaTable::Problem(Instant now) const {
     if (row.entry.doubted() && now - row.used < kInUse) return "a schema in use is kept for now: " + row.doubt;
   }
   if (now >= too_small_until_) return "";
-  return "the schemas in use exceed cache_size of " + std::to_string(bytes_max_) + " bytes, so batches wait for them";
+  return std::format("the schemas in use exceed cache_size of {} bytes, so batches wait for them", bytes_max_);
 }
 
 }  // namespace chronik_validator_schema

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "schemas_file.h"
 
+#include <format>
+
 #include "references.h"
 
 namespace chronik_validator_schema {
@@ -21,7 +23,7 @@ NamedSchemas ParseSchemasFile(const std::string& text) {
       }
       schemas[entry.key()] = Compile(StringMember(entry.value(), "schemaType"), GatherTexts(entry.value(), describe));
     } catch (const BadSchema& error) {
-      throw BadSchema("schema '" + std::string(entry.key()) + "': " + error.what());
+      throw BadSchema(std::format("schema '{}': {}", entry.key(), error.what()));
     }
   }
   return schemas;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <ctime>
+#include <format>
 #include <span>
 
 namespace chronik_validator_schema {
@@ -29,7 +30,7 @@ void Walk::GiveUp(std::string_view why) const {
 }
 
 void Walk::GiveUpForTime() const {
-  GiveUp("the batch exceeds batch_time_max of " + std::to_string(cpu_time_max_ / std::chrono::milliseconds(1)) + " ms");
+  GiveUp(std::format("the batch exceeds batch_time_max of {} ms", cpu_time_max_ / std::chrono::milliseconds(1)));
 }
 
 std::string Walk::Describe(std::string_view fault) const {

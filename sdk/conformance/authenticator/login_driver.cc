@@ -2,6 +2,7 @@
 #include "sdk/conformance/authenticator/login_driver.h"
 
 #include <algorithm>
+#include <format>
 #include <stdexcept>
 
 namespace chronik_conformance {
@@ -56,7 +57,7 @@ const LoginDriver::Attempt& LoginDriver::Submit(const Login& login) {
   attempt.strings.Overwrite();
 
   if (status != CHR_PENDING) {
-    if (status >= 0) Breach("AN-2: authenticate returned " + std::to_string(status));
+    if (status >= 0) Breach(std::format("AN-2: authenticate returned {}", status));
     Record(attempt, status, {});
   }
   return attempt;
@@ -69,7 +70,7 @@ void LoginDriver::Complete(void* ctx, const chr_identity* identity) noexcept {
     Breach("AN-8: the identity is NULL, or its struct_size is too small");
     return attempt.driver->Record(attempt, CHR_E_INTERNAL, {});
   }
-  if (identity->status > 0) Breach("AN-8: the identity has the status " + std::to_string(identity->status));
+  if (identity->status > 0) Breach(std::format("AN-8: the identity has the status {}", identity->status));
   if (identity->status == CHR_OK && !IsPrincipal(sdk::ToView(identity->principal))) {
     Breach("AN-8: the principal is not Type:name of at most 1024 bytes");
   }
@@ -99,7 +100,7 @@ void LoginDriver::Stop(std::chrono::nanoseconds timeout) {
   instance_.Stop(timeout);
   const std::scoped_lock lock(mutex_);
   const auto missing = std::ranges::count_if(attempts_, [](const Attempt& attempt) { return !attempt.status; });
-  if (!stopped_ && missing > 0) Breach("AN-4: stop completed before " + std::to_string(missing) + " completions");
+  if (!stopped_ && missing > 0) Breach(std::format("AN-4: stop completed before {} completions", missing));
   stopped_ = true;
 }
 

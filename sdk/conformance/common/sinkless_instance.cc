@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sdk/conformance/common/sinkless_instance.h"
 
+#include <format>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -36,7 +37,7 @@ void SinklessInstance::Stop(std::chrono::nanoseconds timeout) {
   if (std::exchange(stopped_, true)) return;
   const chr_status status =
       stop_done_.Resolve(Calling([&] { return ThePlugin().stop(self_, timeout.count(), stop_done_.Raw()); }));
-  if (status < 0) Breach("PLG-8: stop failed with " + std::to_string(status));
+  if (status < 0) Breach(std::format("PLG-8: stop failed with {}", status));
 }
 
 void SinklessInstance::Destroy() {

@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdio>
+#include <format>
 #include <string>
 
 #include "sdk/conformance/common/calling.h"
@@ -22,7 +23,7 @@ inline void ExpectWithin(std::chrono::duration<double, std::milli> took,
                          std::chrono::duration<double, std::milli> bound, const std::string& rule) {
   std::printf("%.1f ms (bound %.0f ms): %s\n", took.count(), bound.count(), rule.c_str());
   if (took < bound + Grace()) return;
-  Breach(rule + ": took " + std::to_string(std::chrono::round<std::chrono::milliseconds>(took).count()) + " ms");
+  Breach(std::format("{}: took {} ms", rule, std::chrono::round<std::chrono::milliseconds>(took).count()));
 }
 
 }  // namespace chronik_conformance

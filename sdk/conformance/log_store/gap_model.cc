@@ -2,6 +2,7 @@
 #include "sdk/conformance/log_store/gap_model.h"
 
 #include <algorithm>
+#include <format>
 
 namespace chronik_conformance {
 
@@ -112,8 +113,7 @@ void GapModel::AdoptRewritten(const std::vector<Entry>& stored, const GapModel& 
 std::string GapModel::DifferenceTo(Contents contents) const {
   std::vector<Entry> each_index;
   for (const Entry& entry : contents.entries.entries) {
-    if (!Matches(entry))
-      return "entry " + std::to_string(entry.index) + " of span " + std::to_string(entry.span) + " differs";
+    if (!Matches(entry)) return std::format("entry {} of span {} differs", entry.index, entry.span);
     for (uint64_t index = entry.first_index(); index <= entry.index; ++index) each_index.push_back(At(index));
     contents.bounds.bytes += (entry.index - entry.first_index()) * entry.payload.size();
   }

@@ -4,6 +4,7 @@
 
 #include <chronik/topic_policy.h>
 
+#include <format>
 #include <list>
 #include <map>
 #include <optional>
@@ -64,7 +65,7 @@ inline std::pair<int32_t, std::string> Decide(const SinklessInstance& instance, 
   const int32_t verdict = PolicyTable().check(instance.self(), &raw, &reason);
   lent.Overwrite();
   if (verdict < CHR_POLICY_REFUSE || verdict > CHR_POLICY_WARN)
-    Breach("TP-1: unknown verdict " + std::to_string(verdict));
+    Breach(std::format("TP-1: unknown verdict {}", verdict));
   if (verdict != CHR_POLICY_ALLOW && reason.message[0] == '\0') Breach("TP-1: the verdict states no rule");
   return {verdict, reason.message};
 }

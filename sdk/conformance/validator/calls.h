@@ -4,6 +4,7 @@
 
 #include <chronik/validator.h>
 
+#include <format>
 #include <map>
 #include <optional>
 #include <string>
@@ -82,7 +83,7 @@ inline Validated Validate(const SinklessInstance& instance, std::string_view top
     if (result.message.empty() || !result.reasons.empty())
       Breach("VA-7: \"uncheckable\" has no message, or follows a call of reject");
   } else if (result.verdict != (result.reasons.empty() ? CHR_VALIDATION_ACCEPT : CHR_VALIDATION_REJECT)) {
-    Breach("VA-3: verdict " + std::to_string(result.verdict) + " does not fit the calls of reject");
+    Breach(std::format("VA-3: verdict {} does not fit the calls of reject", result.verdict));
   }
   return result;
 }
