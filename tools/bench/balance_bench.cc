@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <format>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -39,7 +40,7 @@ void Populate(TestBalance& cluster, const Shape& shape) {
       if (shape.skew == kStuckByRacks) replicas = {1, 2, 3 + (i % (shape.nodes - 2))};
       partitions.push_back(replicas);
     }
-    cluster.AddTopic("t" + std::to_string(first), partitions);
+    cluster.AddTopic(std::format("t{}", first), partitions);
   }
 }
 

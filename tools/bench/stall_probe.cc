@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
+#include <format>
 #include <random>
 
 #include "tools/bench/client.h"
@@ -25,7 +26,7 @@ StallProbe::StallProbe(const std::string& directory, double threshold_ms)
     : threshold_ms_(threshold_ms), block_(kProbeBlockBytes) {
   std::string path = directory + "/chronik-bench-stalls-XXXXXX";
   file_ = ::mkstemp(path.data());
-  if (file_ < 0) Fail("cannot write in " + directory + ": " + std::strerror(errno));
+  if (file_ < 0) Fail(std::format("cannot write in {}: {}", directory, std::strerror(errno)));
   ::unlink(path.c_str());
   std::mt19937 random(1);
   for (char& byte : block_) byte = static_cast<char>(random());

@@ -7,6 +7,7 @@
 #include <cctype>
 #include <cstdlib>
 #include <filesystem>
+#include <format>
 #include <memory>
 
 #include "kernel/config/text.h"
@@ -57,7 +58,7 @@ sdk::AwsKeys KeysOfProfile(const std::string& profile) {
 AwsCredentials FromNamedProfile(const std::string& profile) {
   const sdk::AwsKeys keys = KeysOfProfile(profile);
   if (keys.access_key.empty() || keys.secret_key.empty())
-    throw NoToken(ProfileFile() + " has no aws_access_key_id and aws_secret_access_key in [" + profile + "]");
+    throw NoToken(std::format("{} has no aws_access_key_id and aws_secret_access_key in [{}]", ProfileFile(), profile));
   return {keys};
 }
 

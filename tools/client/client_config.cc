@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <format>
 #include <sstream>
 #include <utility>
 #include <vector>
@@ -62,7 +63,7 @@ std::string MemoryFile(ClientConfig& owner, const std::string& content) {
     });
   if (file < 0 || ::write(file, content.data(), content.size()) != std::ssize(content))
     throw Failure(kFailed, std::string("cannot keep a TLS file in memory: ") + std::strerror(errno));
-  return "/proc/self/fd/" + std::to_string(file);
+  return std::format("/proc/self/fd/{}", file);
 }
 
 // Java's continued lines leave PEM on one line.
@@ -92,7 +93,7 @@ void RefuseIfAboutSecurity(const std::string& key, const std::string& where) {
   };
   if (key.starts_with("ssl.") || key.starts_with("sasl.") || key.starts_with("sec") ||
       std::ranges::any_of(known, is_meant))
-    throw Failure(kUsage, where + ": unsupported property '" + key + "'" + config::Suggestion(key, known));
+    throw Failure(kUsage, std::format("{}: unsupported property '{}'{}", where, key, config::Suggestion(key, known)));
 }
 
 bool ResemblesServersKey(const std::string& key) {
@@ -107,8 +108,9 @@ void SetClientProperty(const Property& property, const std::string& where, Clien
   const std::string& key = property.key;
   if (key.empty()) throw Failure(kUsage, where + ": the line is not KEY=VALUE");
   if (ResemblesServersKey(key))
-    client.servers_mistake = where + ": '" + key +
-                             (property.java.empty() ? "' is empty" : "' is unknown; did you mean 'bootstrap.servers'?");
+    client.servers_mistake =
+        std::format("{}: '{}{}", where, key,
+                    property.java.empty() ? "' is empty" : "' is unknown; did you mean 'bootstrap.servers'?");
   if (key == "bootstrap.servers") {
     client.bootstrap_servers = property.java;
   } else if (const auto own = MemberNamed(kClientProperties, key)) {
@@ -163,7 +165,7 @@ void CheckClientConfig(const ClientConfig& client, const std::string& path) {
             key + " has no effect with security.protocol=" + protocol);
     if (key.ends_with(".location") && ::access(value.c_str(), R_OK) != 0) {
       const std::string why = std::strerror(errno);
-      require(false, key + ": cannot read " + value + ": " + why);
+      require(false, std::format("{}: cannot read {}: {}", key, value, why));
     }
   }
   require(client.certificate_location.empty() == client.key_location.empty(),
@@ -190,7 +192,7 @@ OAuthSettings SetClientProperties(const std::vector<Property>& properties, const
   std::string jaas;
   if (properties.empty()) client.servers_mistake = path + " has no settings, and so no bootstrap.servers";
   for (const Property& property : properties) {
-    const std::string where = path + ":" + std::to_string(property.line);
+    const std::string where = std::format("{}:{}", path, property.line);
     if (property.key == "sasl.jaas.config") jaas = property.java;
     if (!oauth.Set(property, where)) {
       SetClientProperty(property, where, client);
@@ -208,7 +210,7 @@ OAuthSettings SetClientProperties(const std::vector<Property>& properties, const
     if (!client.username.empty() || !client.password.empty())
       throw Failure(kUsage, path + ": sasl.username and sasl.password have no effect with sasl.mechanism=OAUTHBEARER");
   } else if (!oauth_key.empty()) {
-    throw Failure(kUsage, path + ": " + oauth_key + " has no effect without sasl.mechanism=OAUTHBEARER");
+    throw Failure(kUsage, std::format("{}: {} has no effect without sasl.mechanism=OAUTHBEARER", path, oauth_key));
   }
   return oauth;
 }

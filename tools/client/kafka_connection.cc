@@ -13,6 +13,7 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <format>
 #include <utility>
 
 #include "kernel/base/endian.h"
@@ -56,14 +57,16 @@ void KafkaConnection::CheckConnected(CURLcode code) const {
   switch (code) {
     case CURLE_OK: return;
     case CURLE_PEER_FAILED_VERIFICATION:
-      throw UntrustedCertificate("the certificate of " + server_ + " is rejected: " + why +
-                                 "; check the host name, and ssl.ca.location in --client-config");
+      throw UntrustedCertificate(std::format(
+          "the certificate of {} is rejected: {}; check the host name, and ssl.ca.location in --client-config", server_,
+          why));
     case CURLE_SSL_CERTPROBLEM:
     case CURLE_SSL_CACERT_BADFILE:
     case CURLE_BAD_FUNCTION_ARGUMENT: throw Failure(kUsage, "a TLS file of --client-config cannot be used: " + why);
     case CURLE_SSL_CONNECT_ERROR:
-      throw SecurityFailure("the TLS handshake with " + server_ + " failed: " + why +
-                            "; does security.protocol in --client-config fit this listener?");
+      throw SecurityFailure(std::format(
+          "the TLS handshake with {} failed: {}; does security.protocol in --client-config fit this listener?", server_,
+          why));
     default: throw Failure(kNotReachable, curl_easy_strerror(code));
   }
 }
@@ -87,7 +90,7 @@ void KafkaConnection::WriteFile(int file, size_t offset, size_t size) {
 
 void KafkaConnection::BeginResponse() {
   constexpr int32_t kResponseBytesMax = 256 << 20;
-  if (remaining_ != 0) Reject(std::to_string(remaining_) + " surplus bytes in a response");
+  if (remaining_ != 0) Reject(std::format("{} surplus bytes in a response", remaining_));
   std::array<uint8_t, 8> head{};
   remaining_ = head.size();
   Read(head);
@@ -95,7 +98,7 @@ void KafkaConnection::BeginResponse() {
   const auto id = LoadBig<int32_t>(head.data() + 4);
   if (size < 4 || size > kResponseBytesMax)
     throw ConnectionDropped(kFailed, server_ + " does not speak Kafka's protocol");
-  if (id != responses_) Reject("correlation id " + std::to_string(id) + ", expected " + std::to_string(responses_));
+  if (id != responses_) Reject(std::format("correlation id {}, expected {}", id, responses_));
   ++responses_;
   remaining_ = static_cast<size_t>(size) - 4;
 }

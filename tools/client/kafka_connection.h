@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <format>
 #include <optional>
 #include <string>
 
@@ -64,7 +65,7 @@ class KafkaConnection {
     if (protocol::ResponseHeaderVersion(Response::kApiKey, version) > 0) reader.SkipTaggedFields();
     Response response;
     if (const Status status = response.Decode(reader, version); !status.ok())
-      Reject("a malformed " + std::string(Response::kName) + ": " + status.error().message);
+      Reject(std::format("a malformed {}: {}", Response::kName, status.error().message));
     return response;
   }
 

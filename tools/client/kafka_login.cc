@@ -4,6 +4,7 @@
 #include <sys/random.h>
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/base/printable.h"
 #include "kernel/protocol/errors.h"
@@ -27,8 +28,8 @@ bool ListenerHasSasl(const protocol::SaslHandshakeResponse& response) {
 [[noreturn]] void ThrowLoginFailed(const KafkaConnection& connection, const ClientConfig& client,
                                    const std::string& why) {
   const std::string user = client.username.empty() ? "" : " of user '" + client.username + "'";
-  throw SecurityFailure("authentication" + user + " with " + client.mechanism + " at " + connection.server() +
-                        " failed: " + why);
+  throw SecurityFailure(
+      std::format("authentication{} with {} at {} failed: {}", user, client.mechanism, connection.server(), why));
 }
 
 protocol::SaslAuthenticateResponse SendSaslMessage(KafkaConnection& connection, const ClientConfig& client,
@@ -130,7 +131,8 @@ void DiagnoseDrop(const std::string& server, const ClientConfig& client, KafkaCo
   } catch (const Failure&) {
     return;  // the broker is gone, which the caller reports
   }
-  if (!needs.empty()) throw SecurityFailure("the listener at " + server + " " + needs + " in --client-config FILE");
+  if (!needs.empty())
+    throw SecurityFailure(std::format("the listener at {} {} in --client-config FILE", server, needs));
 }
 
 }  // namespace chronik::client

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <format>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -76,7 +77,8 @@ void CheckChoice(const Property& property, const std::string& where) {
     if (config::ToLower(WithoutKafkaPackage(property.java)) == config::ToLower(choice)) return;
     list += (list.empty() ? "" : " or ") + std::string(choice);
   }
-  throw Failure(kUsage, where + ": '" + property.java + "' is not supported; " + property.key + " must be " + list);
+  throw Failure(kUsage,
+                std::format("{}: '{}' is not supported; {} must be {}", where, property.java, property.key, list));
 }
 
 // Kafka takes the path as it is, without decoding it.
@@ -99,7 +101,7 @@ std::string* JaasMember(Settings& settings, const auto& table, std::string_view 
 [[noreturn]] void RefuseJaasOption(const std::string& name, const std::string& where) {
   const auto is_plain = [](unsigned char c) { return std::isalpha(c) != 0 || c == '.'; };
   if ((name.starts_with("oauth.") || name.starts_with("aws")) && std::ranges::all_of(name, is_plain))
-    throw Failure(kUsage, where + ": the option " + name + " of sasl.jaas.config is not supported");
+    throw Failure(kUsage, std::format("{}: the option {} of sasl.jaas.config is not supported", where, name));
   throw Failure(kUsage, where +
                             ": sasl.jaas.config has an option other than clientId, clientSecret, scope, extension_*, "
                             "ssl.truststore.* and those of Strimzi and Amazon MSK");
@@ -115,7 +117,8 @@ void CheckAws(const AwsSettings& aws, const std::string& where) {
     throw Failure(kUsage,
                   where + ": Amazon MSK needs a region; add the cluster's bootstrap.servers, or set AWS_REGION");
   for (const std::string& region : {aws.region, aws.sts_region}) {
-    if (!IsRegionName(region)) throw Failure(kUsage, where + ": '" + Printable(region) + "' is not a region of AWS");
+    if (!IsRegionName(region))
+      throw Failure(kUsage, std::format("{}: '{}' is not a region of AWS", where, Printable(region)));
   }
   if (aws.role.empty() && !(aws.role_session + aws.external_id).empty())
     throw Failure(kUsage, where + ": awsRoleSessionName and awsRoleExternalId have no effect without awsRoleArn");
@@ -170,7 +173,7 @@ bool OAuthSettings::Set(const Property& property, const std::string& where) {
   } else if (key == "sasl.oauthbearer.header.urlencode") {
     encodes_header = config::ToLower(value) == "true";
     if (!encodes_header && config::ToLower(value) != "false")
-      throw Failure(kUsage, where + ": " + key + " must be true or false, not '" + value + "'");
+      throw Failure(kUsage, std::format("{}: {} must be true or false, not '{}'", where, key, value));
   } else if (key == "https.ca.location") {
     ca_location = value;
   } else {
@@ -225,8 +228,10 @@ void OAuthSettings::CheckComplete(const std::string& where) const {
   for (const auto& [name, value] : extensions) {
     if (name.empty() || name == "auth" || !std::ranges::all_of(name, is_letter) || value.empty() ||
         !std::ranges::all_of(value, is_printable))
-      throw Failure(kUsage, where + ": the SASL extension '" + name +
-                                "' needs a name of letters other than 'auth', and a printable value");
+      throw Failure(
+          kUsage,
+          std::format("{}: the SASL extension '{}' needs a name of letters other than 'auth', and a printable value",
+                      where, name));
   }
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <format>
 #include <functional>
 #include <utility>
 
@@ -40,9 +41,8 @@ Result<std::string> ScramClient::Prove(std::string_view challenge, std::string_v
   const char* const end = count.data() + count.size();
   if (std::from_chars(count.data(), end, iterations).ptr != end || iterations < kIterationsMin ||
       iterations > kIterationsMax) {
-    return Error{ErrorCode::kUnauthorized, "the broker asks for '" + count + "' SCRAM iterations, not " +
-                                               std::to_string(kIterationsMin) + " to " +
-                                               std::to_string(kIterationsMax)};
+    return Error{ErrorCode::kUnauthorized, std::format("the broker asks for '{}' SCRAM iterations, not {} to {}", count,
+                                                       kIterationsMin, kIterationsMax)};
   }
   const std::string without_proof = "c=biws,r=" + nonce;  // "biws" is "n,," in Base64
   const std::string transcript = first_bare_ + ',' + terminated + without_proof;

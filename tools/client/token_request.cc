@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <format>
 #include <memory>
 #include <utility>
 
@@ -24,12 +25,13 @@ TokenRequest::TokenRequest(std::string failure, const std::string& url, sdk::Pro
 std::string TokenRequest::Send(ErrorCode error_code, const std::string& untrusted) {
   curl_.Set(CURLOPT_HTTPHEADER, headers_.get());
   if (const CURLcode code = curl_easy_perform(curl_.get()); code != CURLE_OK)
-    throw NoToken(failure_ + ": " + curl_.Explain(code) + (code == CURLE_PEER_FAILED_VERIFICATION ? untrusted : ""));
+    throw NoToken(std::format("{}: {}{}", failure_, curl_.Explain(code),
+                              code == CURLE_PEER_FAILED_VERIFICATION ? untrusted : ""));
   if (curl_.status() == 200) return std::move(body_);
   curl_off_t retry_after = 0;
   curl_easy_getinfo(curl_.get(), CURLINFO_RETRY_AFTER, &retry_after);
   const std::string error = error_code(body_);
-  throw NoToken(failure_ + ": HTTP status " + std::to_string(curl_.status()) + (error.empty() ? "" : ", " + error),
+  throw NoToken(std::format("{}: HTTP status {}{}", failure_, curl_.status(), error.empty() ? "" : ", " + error),
                 std::chrono::seconds(retry_after));
 }
 
@@ -46,7 +48,7 @@ std::string JsonField(const std::string& body, const char* name) {
 std::string ReadTokenFile(const std::string& option, const std::string& path) {
   std::error_code ignored;
   // Reading a pipe could not be interrupted.
-  if (std::filesystem::is_other(path, ignored)) throw NoToken(option + " " + path + " is not a regular file");
+  if (std::filesystem::is_other(path, ignored)) throw NoToken(std::format("{} {} is not a regular file", option, path));
   return sdk::ReadSecret(option, path);
 }
 

@@ -2,6 +2,7 @@
 #include "tools/ctl/cluster_check.h"
 
 #include <algorithm>
+#include <format>
 #include <functional>
 #include <future>
 #include <map>
@@ -63,7 +64,7 @@ void KeepChosenListeners(const std::vector<std::string>& chosen, std::map<std::s
   for (const std::string& wanted : chosen) {
     const auto found = std::ranges::find_if(
         all, [&wanted](const auto& one) { return config::ToLower(one.first) == config::ToLower(wanted); });
-    if (found == all.end()) throw Failure(kNotFound, "there is no listener '" + wanted + "', only " + names);
+    if (found == all.end()) throw Failure(kNotFound, std::format("there is no listener '{}', only {}", wanted, names));
     kept.insert(*found);
   }
   all = std::move(kept);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/connection_guard.h"
 
+#include <format>
 #include <utility>
 
 #include "tools/ctl/destination.h"
@@ -21,13 +22,13 @@ bool ConnectionGuard::Admits(const std::string& address) {
     const auto identify = [&found](client::KafkaConnection& connection) { found = CheckDestination(connection, {}); };
     AskOne(address, client_, timeout_, identify, &stopped_);
   } catch (const std::exception& failure) {
-    Report("cannot reach the broker at " + address + ": " + failure.what());
+    Report(std::format("cannot reach the broker at {}: {}", address, failure.what()));
     return !stopped_;
   }
   const std::scoped_lock lock(mutex_);
   if (cluster_id_.empty()) cluster_id_ = found;
   if (!found.empty() && found != cluster_id_) {
-    Report("not using " + address + ", which leads to another cluster: " + found + " instead of " + cluster_id_);
+    Report(std::format("not using {}, which leads to another cluster: {} instead of {}", address, found, cluster_id_));
     return false;
   }
   bootstrapped_ = true;

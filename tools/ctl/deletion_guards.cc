@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/deletion_guards.h"
 
+#include <format>
+
 #include "kernel/config/node_value.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/apply/topic_use.h"
@@ -34,7 +36,8 @@ void RefuseTopicInUse(const Globals& globals, const std::string& topic) {
   // `topic restore` brings those records back, but it does not spare the readers their outage.
   if (uses.empty() || KeepsDeletedTopics(globals)) uses = FindReadTopics(globals, {topic}, Queues::kCounted);
   if (!uses.empty())
-    throw Failure(kFailed, "topic '" + topic + "' is not deleted, because " + uses.at(topic) + "; --force deletes it");
+    throw Failure(kFailed,
+                  std::format("topic '{}' is not deleted, because {}; --force deletes it", topic, uses.at(topic)));
 }
 
 std::set<std::string> SuperUsersWithPassword(const Globals& globals) {

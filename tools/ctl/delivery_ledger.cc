@@ -2,6 +2,7 @@
 #include "tools/ctl/delivery_ledger.h"
 
 #include <bit>
+#include <format>
 #include <utility>
 
 #include "tools/ctl/message_json.h"
@@ -31,12 +32,11 @@ std::string LinesText(const std::vector<int64_t>& lines) {
   constexpr size_t kRangesMax = 20;
   std::string text = lines.size() == 1 ? "line " : "lines ";
   for (size_t first = 0, ranges = 0; first < lines.size(); ++ranges) {
-    if (ranges == kRangesMax)
-      return text + " and " + std::to_string(lines.size() - first) + " more up to " + std::to_string(lines.back());
+    if (ranges == kRangesMax) return std::format("{} and {} more up to {}", text, lines.size() - first, lines.back());
     size_t last = first;
     while (last + 1 < lines.size() && lines[last + 1] == lines[last] + 1) ++last;
     text += (first == 0 ? "" : ", ") + std::to_string(lines[first]);
-    if (last != first) text += "-" + std::to_string(lines[last]);
+    if (last != first) text += std::format("-{}", lines[last]);
     first = last + 1;
   }
   return text;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/destination.h"
 
+#include <format>
+
 #include "kernel/protocol/generated/metadata.h"
 
 namespace chronik::ctl {
@@ -11,13 +13,14 @@ std::string CheckDestination(client::KafkaConnection& connection, const Destinat
   request.topics.emplace();
   const auto answer = connection.Call<protocol::MetadataResponse>(request, kMetadataVersion);
   std::string cluster_id = answer.cluster_id.value_or("");
-  const std::string advertiser = destination.node != 0 ? "node " + std::to_string(destination.node) : "a broker";
-  const std::string subject = advertiser + " advertises " + connection.server() + ", which leads to ";
+  const std::string advertiser = destination.node != 0 ? std::format("node {}", destination.node) : "a broker";
+  const std::string subject = std::format("{} advertises {}, which leads to ", advertiser, connection.server());
   if (!cluster_id.empty() && !destination.cluster_id.empty() && cluster_id != destination.cluster_id)
-    throw WrongDestination(subject + "another cluster: " + cluster_id + " instead of " + destination.cluster_id);
+    throw WrongDestination(
+        std::format("{}another cluster: {} instead of {}", subject, cluster_id, destination.cluster_id));
   // A chronik broker names itself as the controller.
   if (destination.only_that_node && answer.controller_id != destination.node)
-    throw WrongDestination(subject + "node " + std::to_string(answer.controller_id));
+    throw WrongDestination(std::format("{}node {}", subject, answer.controller_id));
   return cluster_id;
 }
 

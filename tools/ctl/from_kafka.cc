@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <format>
 #include <fstream>
 #include <iostream>
 #include <memory>
@@ -59,7 +60,7 @@ std::vector<from_kafka::Translation> TranslateKafkaFiles(const FromKafkaOptions&
 
 // Returns the folder.
 std::string WriteNodeFolder(const std::filesystem::path& out, from_kafka::Translation node) {
-  const std::filesystem::path folder = out / ("node-" + std::to_string(node.node_id));
+  const std::filesystem::path folder = out / (std::format("node-{}", node.node_id));
   ::umask(S_IRWXG | S_IRWXO);
   std::filesystem::create_directories(folder);
   node.files["chronik.toml"] = node.toml;
@@ -87,7 +88,8 @@ int TranslateKafka(const Globals& globals, const FromKafkaOptions& options) {
     if (refused || options.out.empty() || node.toml.empty()) continue;
     const std::string folder = WriteNodeFolder(options.out, node);
     out["folders"].append(folder);
-    text += "wrote " + Printable(folder) + ", whose files belong in that node's " + from_kafka::kConfigDirectory + '\n';
+    text += std::format("wrote {}, whose files belong in that node's {}\n", Printable(folder),
+                        from_kafka::kConfigDirectory);
   }
   if (globals.json()) {
     PrintJson(out);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <ctime>
+#include <format>
 #include <iostream>
 
 #include "kernel/protocol/errors.h"
@@ -40,7 +41,7 @@ OffsetMap Wanted(const KafkaCluster& cluster, const GroupOptions& options, const
     OffsetMap shifted = everywhere(std::clamp(*options.shift_by, -kFarthest, kFarthest));
     for (auto& [partition, offset] : shifted) {
       if (!committed.contains(partition))
-        throw Failure(kFailed, partition.first + "-" + std::to_string(partition.second) + " has no offset to shift");
+        throw Failure(kFailed, std::format("{}-{} has no offset to shift", partition.first, partition.second));
       offset += std::min(committed.at(partition), kFarthest);
     }
     return shifted;
@@ -82,7 +83,7 @@ OffsetReset PlanReset(const GroupOptions& options, const KafkaCluster& cluster) 
   const OffsetMap ends = cluster.Offsets(partitions, kLatest);
   for (const TopicPartition& p : partitions) {
     if (!targets.contains(p) || !starts.contains(p) || !ends.contains(p))
-      throw StaleMetadata(kFailed, p.first + "-" + std::to_string(p.second) + " has no leader; nothing was changed");
+      throw StaleMetadata(kFailed, std::format("{}-{} has no leader; nothing was changed", p.first, p.second));
     targets[p] = std::min(std::max(targets[p], starts.at(p)), ends.at(p));
   }
   return {committed, targets, group != groups.end() && group->type == "share", group == groups.end()};

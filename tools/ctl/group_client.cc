@@ -2,6 +2,7 @@
 #include "tools/ctl/group_client.h"
 
 #include <algorithm>
+#include <format>
 
 #include "kernel/groups/subscription.h"
 #include "kernel/protocol/errors.h"
@@ -141,9 +142,9 @@ std::map<TopicPartition, int64_t> StartOffsets(const Globals& coordinator, const
     for (const auto& topic : group.topics) {
       for (const auto& partition : topic.partitions) {
         if (partition.error_code != 0)
-          throw ShareOffsetsUnknown(kFailed, Subject(id) + ", " + topic.topic_name + "-" +
-                                                 std::to_string(partition.partition_index) + ": " +
-                                                 partition.error_message.value_or(""));
+          throw ShareOffsetsUnknown(
+              kFailed, std::format("{}, {}-{}: {}", Subject(id), topic.topic_name, partition.partition_index,
+                                   partition.error_message.value_or("")));
         offsets[{topic.topic_name, partition.partition_index}] = partition.start_offset;
       }
     }
@@ -163,7 +164,7 @@ std::vector<ListedGroup> ListGroups(const KafkaCluster& cluster) {
   std::vector<ListedGroup> groups;
   for (const int32_t broker : cluster.Brokers()) {
     const auto response = Ask<protocol::ListGroupsResponse>(cluster.At(broker), protocol::ListGroupsRequest{});
-    CheckKafka(response.error_code, "the groups of node " + std::to_string(broker));
+    CheckKafka(response.error_code, std::format("the groups of node {}", broker));
     for (const auto& group : response.groups)
       groups.push_back({group.group_id, group.group_type, group.group_state, broker});
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
+#include <format>
 #include <functional>
 #include <iostream>
 #include <map>
@@ -32,7 +33,7 @@ struct GroupProgress {
 };
 
 std::string PartitionText(const TopicPartition& partition) {
-  return partition.first + "-" + std::to_string(partition.second);
+  return std::format("{}-{}", partition.first, partition.second);
 }
 
 GroupProgress ProgressOf(const KafkaCluster& cluster, const ListedGroup& group) {
@@ -162,12 +163,13 @@ std::string RemarkOn(const Json::Value& row) {
   const int64_t end = row["high_watermark"].asInt64();
   if (row["high_watermark"].isNull() || row["log_start_offset"].isNull()) return "";
   if (row["committed_offset"].isNull())
-    return start < end ? "no offset is committed, so up to " + std::to_string(end - start) + " records wait" : "";
-  if (committed < start)
-    return "the committed offset is no longer in the log, which begins at " + std::to_string(start);
+    return start < end ? std::format("no offset is committed, so up to {} records wait", end - start) : "";
+  if (committed < start) return std::format("the committed offset is no longer in the log, which begins at {}", start);
   if (row["last_stable_offset"].isNull() || stable == end || committed < stable || committed >= end) return "";
-  return "an open transaction holds back the records from offset " + std::to_string(stable) +
-         " from read_committed consumers; see `chronikctl transaction list`";
+  return std::format(
+      "an open transaction holds back the records from offset {} from read_committed consumers; see `chronikctl "
+      "transaction list`",
+      stable);
 }
 
 // By topic. Only the admin API can count records that are gone. Null if this client cannot use it, because the rest of
@@ -200,12 +202,12 @@ void PrintGroup(const Json::Value& group, const std::map<TopicPartition, Json::V
         row["lag_seconds"].isNull() ? "-" : AgeText(std::chrono::seconds(row["lag_seconds"].asInt64()));
     table.Add({partition.first, Text(row["partition"]), Text(row["committed_offset"]), Text(row["high_watermark"]),
                Text(row["lag"]), Text(owner["client_id"]), Text(owner["host"]), age});
-    if (row.isMember("remark")) remarks += PartitionText(partition) + ": " + Text(row["remark"]) + "\n";
+    if (row.isMember("remark")) remarks += std::format("{}: {}\n", PartitionText(partition), Text(row["remark"]));
   }
   const Json::Value& missed = group["missed_records"];
   for (const std::string& topic : missed.getMemberNames())
-    remarks +=
-        Text(Json::Value(topic)) + ": " + Text(missed[topic]) + " records were deleted before the group read them\n";
+    remarks += std::format("{}: {} records were deleted before the group read them\n", Text(Json::Value(topic)),
+                           Text(missed[topic]));
   table.Print();
   FlushOutput();
   std::cerr << remarks;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/help.h"
 
+#include <format>
 #include <memory>
 #include <sstream>
 #include <stdexcept>
@@ -45,7 +46,7 @@ int PrintHelp(CLI::App* app, const std::vector<std::string>& words) {
     std::vector<std::string> names;
     for (const CLI::App* child : ChildrenOf(command)) names.push_back(child->get_name());
     if (std::ranges::count(names, word) == 0)
-      throw Failure(kUsage, "unknown command '" + word + "'" + config::Suggestion(word, names));
+      throw Failure(kUsage, std::format("unknown command '{}'{}", word, config::Suggestion(word, names)));
     parents += (parents.empty() ? "" : " ") + command->get_name();
     command = command->get_subcommand(word);
   }

@@ -2,6 +2,7 @@
 #include "tools/ctl/input_lines.h"
 
 #include <charconv>
+#include <format>
 #include <utility>
 
 #include "kernel/config/text.h"
@@ -15,7 +16,7 @@ Number NaturalField(const std::string& text, const std::string& what) {
   Number number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || end != text.data() + text.size() || number < 0)
-    throw Failure(kUsage, "has '" + text.substr(0, 40) + "', which is no " + what);
+    throw Failure(kUsage, std::format("has '{}', which is no {}", text.substr(0, 40), what));
   return number;
 }
 
@@ -26,9 +27,9 @@ void RefuseWrongTimestamp(const InputMessage& message) {
   const int64_t time = *message.timestamp_ms;
   if (time == 0) throw Failure(kUsage, "has the timestamp 0, which librdkafka would replace with the present; write 1");
   if (!message.is_exported && IsRecentEpochSeconds(time)) {
-    throw Failure(kUsage,
-                  "has the timestamp " + std::to_string(time) +
-                      ", which is in 1970, so retention would delete the record; give milliseconds, not seconds");
+    throw Failure(kUsage, std::format("has the timestamp {}, which is in 1970, so retention would delete the record; "
+                                      "give milliseconds, not seconds",
+                                      time));
   }
 }
 
@@ -63,7 +64,7 @@ std::vector<InputMessage> LineParser::Parse(const std::string& line, int64_t num
     }
   } catch (const Failure& failure) {
     if (messages.empty() && IsBlank(line)) return {};
-    throw Failure(kUsage, "line " + std::to_string(number) + " " + failure.what());
+    throw Failure(kUsage, std::format("line {} {}", number, failure.what()));
   }
   return messages;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/json_lines.h"
 
+#include <format>
 #include <memory>
 #include <string_view>
 #include <utility>
@@ -27,7 +28,7 @@ std::vector<InputMessage> JsonLines::Parse(const std::string& line, int64_t numb
     if (!skips_unknown_fields_) RefuseUnknownFields(object);
     return {std::move(message)};
   } catch (const std::exception& error) {
-    throw Failure(kUsage, "line " + std::to_string(number) + ": " + error.what());
+    throw Failure(kUsage, std::format("line {}: {}", number, error.what()));
   }
 }
 

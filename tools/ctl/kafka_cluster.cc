@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <format>
 #include <utility>
 
 #include "kernel/config/host_port.h"
@@ -27,7 +28,8 @@ void CheckKafka(int16_t code, const std::string& subject, const std::optional<st
   if (error == KafkaError::kNone) return;
   const bool missing = error == KafkaError::kUnknownTopicOrPartition || error == KafkaError::kGroupIdNotFound;
   const std::string name(protocol::KafkaErrorName(error));
-  const std::string text = subject + ": " + (message && !message->empty() ? *message + " (" + name + ")" : name);
+  const std::string text =
+      subject + ": " + (message && !message->empty() ? std::format("{} ({})", *message, name) : name);
   if (CoordinatorIsMoving(code) || error == KafkaError::kNotLeaderOrFollower) throw StaleMetadata(kFailed, text);
   if (error == KafkaError::kTopicAuthorizationFailed || error == KafkaError::kGroupAuthorizationFailed)
     throw AccessDenied(kFailed, text);
@@ -79,7 +81,7 @@ Globals KafkaCluster::AtLeader(const TopicPartition& partition) const {
   for (const auto& known : Topic(partition.first).partitions) {
     if (known.partition_index == partition.second && known.leader_id >= 0) return At(known.leader_id);
   }
-  throw StaleMetadata(kFailed, partition.first + "-" + std::to_string(partition.second) + " has no leader");
+  throw StaleMetadata(kFailed, std::format("{}-{} has no leader", partition.first, partition.second));
 }
 
 bool KafkaCluster::HasTopic(const std::string& name) const {
@@ -88,8 +90,7 @@ bool KafkaCluster::HasTopic(const std::string& name) const {
 
 Globals KafkaCluster::At(int32_t broker) const {
   const auto found = std::ranges::find(metadata_.brokers, broker, &MetadataResponse::MetadataResponseBroker::node_id);
-  if (found == metadata_.brokers.end())
-    throw Failure(kNotReachable, "node " + std::to_string(broker) + " is not alive");
+  if (found == metadata_.brokers.end()) throw Failure(kNotReachable, std::format("node {} is not alive", broker));
   Globals there = globals_;
   there.bootstrap = config::HostPort{found->host, static_cast<uint16_t>(found->port)}.ToString();
   // The requests of the admin API and of --broker do not say which node they are for, so no other would refuse them.
@@ -109,7 +110,7 @@ std::set<TopicPartition> KafkaCluster::Partitions(const std::string& topic, cons
   std::set<TopicPartition> chosen;
   for (const int32_t number : numbers) {
     if (!all.contains({topic, number}))
-      throw Failure(kNotFound, "topic '" + topic + "' has no partition " + std::to_string(number));
+      throw Failure(kNotFound, std::format("topic '{}' has no partition {}", topic, number));
     chosen.emplace(topic, number);
   }
   return numbers.empty() ? all : chosen;

@@ -6,6 +6,7 @@
 
 #include <array>
 #include <cerrno>
+#include <format>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -55,7 +56,7 @@ void LineReader::ReadMore() {
   const ssize_t size = TEMP_FAILURE_RETRY(::read(STDIN_FILENO, block.data(), block.size()));
   if (size < 0) throw Failure(kFailed, "standard input cannot be read: " + std::system_category().message(errno));
   if (buffer_.size() + static_cast<size_t>(size) > kLineBytesMax)
-    throw Failure(kUsage, "line " + std::to_string(number_ + 1) + " is longer than " + SizeText(kLineBytesMax));
+    throw Failure(kUsage, std::format("line {} is longer than {}", number_ + 1, SizeText(kLineBytesMax)));
   buffer_.append(block.data(), static_cast<size_t>(size));
   ended_ = size == 0;
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <unordered_map>
 
 namespace chronik::ctl {
@@ -12,7 +13,7 @@ namespace {
 using LastValues = std::unordered_map<std::string, std::array<int64_t, 2>>;
 
 std::string Lacks(bool copy, int64_t offset) {
-  return std::string(copy ? "the copy" : "the source") + " lacks the record at offset " + std::to_string(offset);
+  return std::format("{} lacks the record at offset {}", copy ? "the copy" : "the source", offset);
 }
 
 void NoteValue(LastValues& values, size_t side, const ComparedRecord& record) {
@@ -36,7 +37,7 @@ Comparison CompareLogs(const ComparedLog& source, const ComparedLog& copy, const
   std::array records = {source.next(), copy.next()};
   for (int64_t at = 0; (at = std::min(offset_of(records[0]), offset_of(records[1]))) < range.end;) {
     const bool in_both = offset_of(records[0]) == offset_of(records[1]);
-    if (in_both && records[0] != records[1]) return {equal, "the records at offset " + std::to_string(at) + " differ"};
+    if (in_both && records[0] != records[1]) return {equal, std::format("the records at offset {} differ", at)};
     if (!in_both && !range.compacted && !is_deleted(at)) return {equal, Lacks(offset_of(records[0]) == at, at)};
     equal += in_both ? 1 : 0;
     for (const size_t side : {0U, 1U}) {

@@ -2,6 +2,7 @@
 // `chronikctl log salvage`: gives up the damaged entries of a partition that has no other replica. They become gaps, as
 // after compaction, so every other record keeps its offset.
 #include <algorithm>
+#include <format>
 #include <iterator>
 #include <map>
 #include <string>
@@ -117,16 +118,16 @@ void CheckStateSurvives(const metadata::MetadataImage& image, const log::OpenedG
   const auto checkpoint = replica::DecodeCheckpoint(log.checkpoint);
   if (checkpoint.ok() && last_damaged <= checkpoint->applied.index) return;
   throw Failure(kDamaged,
-                "entry " + std::to_string(last_damaged.value) +
-                    " is newer than the checkpoint, and may be about the partition's replicas or its archive; "
-                    "restore a backup or the archive, or delete the topic. Nothing was changed");
+                std::format("entry {} is newer than the checkpoint, and may be about the partition's replicas or its "
+                            "archive; restore a backup or the archive, or delete the topic. Nothing was changed",
+                            last_damaged.value));
 }
 
 GroupId FindOnlyReplica(const metadata::MetadataImage& image, const LogSelector& selector, NodeId self) {
   const metadata::TopicPtr topic = image.FindTopic(selector.topic);
   if (!topic || selector.partition < 0 || std::cmp_greater_equal(selector.partition, topic->partitions.size())) {
-    throw Failure(kNotFound, "this node's metadata has no partition " + std::to_string(selector.partition) +
-                                 " of topic '" + selector.topic + "'");
+    throw Failure(kNotFound, std::format("this node's metadata has no partition {} of topic '{}'", selector.partition,
+                                         selector.topic));
   }
   const metadata::Partition& partition = topic->partitions[static_cast<size_t>(selector.partition)];
   if (partition.Holders() != std::vector{self})
@@ -142,12 +143,11 @@ std::string DescribeLoss(const LogSelector& selector, const std::vector<DamagedR
     const auto& [begin, end] = ranges[i];
     records += end.offset - begin.offset;
     if (i >= kRangesNamed || end.offset == begin.offset) continue;
-    named += (named.empty() ? " (offsets " : ", ") + std::to_string(begin.offset.value) + " to " +
-             std::to_string(end.offset.value - 1);
+    named += std::format("{}{} to {}", named.empty() ? " (offsets " : ", ", begin.offset.value, end.offset.value - 1);
   }
   if (!named.empty()) named += ranges.size() > kRangesNamed ? ", and more)" : ")";
-  return selector.topic + "-" + std::to_string(selector.partition) + " loses up to " + std::to_string(records) +
-         (records == 1 ? " record" : " records") + named;
+  return std::format("{}-{} loses up to {}{}{}", selector.topic, selector.partition, records,
+                     records == 1 ? " record" : " records", named);
 }
 
 }  // namespace

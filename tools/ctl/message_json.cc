@@ -2,6 +2,7 @@
 #include "tools/ctl/message_json.h"
 
 #include <algorithm>
+#include <format>
 #include <vector>
 
 #include "kernel/config/nearest.h"
@@ -20,7 +21,7 @@ const Json::Value& TypedField(const Json::Value& object, std::string_view name, 
                               std::string_view type) {
   const std::string key(name);
   const Json::Value& field = object[key];
-  if (!field.isNull() && !(field.*fits)()) throw Failure(kUsage, "\"" + key + "\" is not " + std::string(type));
+  if (!field.isNull() && !(field.*fits)()) throw Failure(kUsage, std::format("\"{}\" is not {}", key, type));
   return field;
 }
 
@@ -28,7 +29,7 @@ std::optional<std::string> BytesField(const Json::Value& object, const std::stri
   const Json::Value& text = TypedField(object, name, &Json::Value::isString, "a string");
   const Json::Value& encoded = TypedField(object, name + "_base64", &Json::Value::isString, "a string");
   if (encoded.isNull()) return text.isNull() ? std::nullopt : std::optional(text.asString());
-  if (!text.isNull()) throw Failure(kUsage, "\"" + name + "\" contradicts \"" + name + "_base64\"");
+  if (!text.isNull()) throw Failure(kUsage, std::format("\"{}\" contradicts \"{}_base64\"", name, name));
   std::optional<std::string> bytes = security::DecodeBase64(encoded.asString());
   if (!bytes) throw Failure(kUsage, "\"" + name + "_base64\" is not Base64");
   return bytes;
@@ -40,7 +41,7 @@ void AllowOnlyFields(const Json::Value& object, const std::vector<std::string>& 
     const auto longer = std::ranges::find(known, name + "_ms");
     const std::string hint =
         longer != known.end() ? "; did you mean '" + *longer + "'?" : config::Suggestion(name, known);
-    throw Failure(kUsage, "unknown field \"" + name + "\", which only --skip-unknown-fields drops" + hint);
+    throw Failure(kUsage, std::format("unknown field \"{}\", which only --skip-unknown-fields drops{}", name, hint));
   }
 }
 
@@ -84,7 +85,7 @@ InputMessage MessageFromJson(const Json::Value& object) {
   message.topic = BytesField(object, "topic");
   if (const auto& partition = TypedField(object, "partition", &Json::Value::isInt, "an integer"); !partition.isNull())
     message.partition = partition.asInt();
-  if (message.partition < -1) throw Failure(kUsage, "\"partition\" is " + std::to_string(message.partition));
+  if (message.partition < -1) throw Failure(kUsage, std::format("\"partition\" is {}", message.partition));
   if (const auto& time = TypedField(object, "timestamp_ms", &Json::Value::isInt64, "an integer"); !time.isNull())
     message.timestamp_ms = time.asInt64();
   message.is_exported = object.isMember("offset");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/offset_deletion.h"
 
+#include <format>
+
 #include "kernel/protocol/generated/delete_share_group_offsets.h"
 #include "kernel/protocol/generated/offset_delete.h"
 #include "tools/ctl/group_client.h"
@@ -9,7 +11,7 @@
 namespace chronik::ctl {
 
 void DeleteOffsets(const Globals& globals, const std::string& group, const std::string& topic) {
-  const std::string subject = "group '" + group + "', topic '" + topic + "'";
+  const std::string subject = std::format("group '{}', topic '{}'", group, topic);
   WithCurrentLeaders(globals, [&](const KafkaCluster& cluster) {
     const ListedGroup found = FindGroup(cluster, group);
     const Globals coordinator = cluster.At(found.coordinator);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/passwords.h"
 
+#include <format>
+
 #include "kernel/security/crypto.h"
 #include "kernel/security/password_hashes.h"
 #include "kernel/security/scram.h"
@@ -66,7 +68,7 @@ StoredPasswords::StoredPasswords(const Globals& globals) : globals_(globals) {
       credential.iterations = salt["iterations"].asInt();
       if (credential.iterations < security::kMinScramIterations ||
           credential.iterations > security::kMaxScramIterations)
-        throw Failure(kFailed, "the broker names a hash with " + std::to_string(credential.iterations) + " iterations");
+        throw Failure(kFailed, std::format("the broker names a hash with {} iterations", credential.iterations));
     }
   }
 }

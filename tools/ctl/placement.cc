@@ -2,6 +2,7 @@
 #include "tools/ctl/placement.h"
 
 #include <algorithm>
+#include <format>
 #include <iostream>
 
 #include "kernel/protocol/errors.h"
@@ -25,7 +26,7 @@ class Results {
   void Add(const std::string& topic, int32_t partition, int16_t code, const std::optional<std::string>& message) {
     if (code == nothing_to_do_) return;
     try {
-      CheckKafka(code, topic + "-" + std::to_string(partition), message);
+      CheckKafka(code, std::format("{}-{}", topic, partition), message);
       Json::Value& row = done_.append(Json::Value());
       row["topic"] = topic;
       row["partition"] = partition;
@@ -40,7 +41,7 @@ class Results {
   int Print(const Globals& globals, const std::string& field, const std::string& text) const {
     Json::Value out;
     out[field] = done_;
-    PrintOutcome(globals, out, text + ": " + std::to_string(done_.size()));
+    PrintOutcome(globals, out, std::format("{}: {}", text, done_.size()));
     return failed_ ? kFailed : kOk;
   }
 
@@ -69,8 +70,8 @@ void AwaitMove(const Globals& globals, const PlacementOptions& options, const st
   const KafkaCluster cluster(globals);
   for (const auto& partition : cluster.Topic(options.topic).partitions) {
     if (std::ranges::binary_search(numbers, partition.partition_index) && partition.replica_nodes != options.replicas)
-      throw Failure(
-          kFailed, "the move of partition " + std::to_string(partition.partition_index) + " was cancelled or replaced");
+      throw Failure(kFailed,
+                    std::format("the move of partition {} was cancelled or replaced", partition.partition_index));
   }
 }
 

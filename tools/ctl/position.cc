@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstring>
 #include <ctime>
+#include <format>
 #include <iomanip>
 #include <sstream>
 
@@ -38,7 +39,8 @@ void RefuseAmbiguousZone(const std::string& option, const std::string& where, in
   if (::localtime_r(&seconds, &local) == nullptr || local.tm_gmtoff == 0) return;
   std::ostringstream zone;
   zone << std::put_time(&local, "%z");
-  throw Failure(kUsage, option + " " + where + " has no zone; append Z for UTC, or " + zone.str() + " for local time");
+  throw Failure(kUsage,
+                std::format("{} {} has no zone; append Z for UTC, or {} for local time", option, where, zone.str()));
 }
 
 int64_t TimestampOf(const std::string& option, const std::string& where) {
@@ -51,7 +53,7 @@ int64_t TimestampOf(const std::string& option, const std::string& where) {
     return *time;
   }
   const Result<int64_t> age = config::ParseDuration(where);
-  if (!age.ok()) throw Failure(kUsage, option + " '" + where + "' is not " + kPositionHelp);
+  if (!age.ok()) throw Failure(kUsage, std::format("{} '{}' is not {}", option, where, kPositionHelp));
   const auto then = std::chrono::system_clock::now().time_since_epoch() - std::chrono::nanoseconds(*age);
   return std::max<int64_t>(0, then / std::chrono::milliseconds(1));
 }
@@ -96,8 +98,8 @@ Position ParsePosition(const std::string& option, const std::string& where, Futu
   if (const std::optional<int64_t> offset = NaturalNumber(where)) return {offset};
   const int64_t time = TimestampOf(option, where);
   if (future == Future::kRefused && time > NowMs() + kClockSkewMs)
-    throw Failure(kUsage,
-                  option + " " + where + " is in the future, at " + TimestampText(time) + "; for the end, write end");
+    throw Failure(kUsage, std::format("{} {} is in the future, at {}; for the end, write end", option, where,
+                                      TimestampText(time)));
   return {std::nullopt, time};
 }
 
@@ -105,7 +107,7 @@ void RefuseOffsetBeyondEnds(const std::string& option, int64_t offset, const std
   if (ends.empty() || std::ranges::any_of(ends, [offset](const auto& end) { return offset <= end.second; })) return;
   const std::string number = std::to_string(offset);
   const std::string advice = LooksLikeTime(offset) ? "for a time, write @" + number : "for the end, write end";
-  throw Failure(kUsage, option + " " + number + " is an offset beyond the end; " + advice);
+  throw Failure(kUsage, std::format("{} {} is an offset beyond the end; {}", option, number, advice));
 }
 
 std::map<TopicPartition, int64_t> ResolvePosition(const KafkaCluster& cluster,
@@ -124,7 +126,7 @@ std::map<TopicPartition, int64_t> ResolvePosition(const KafkaCluster& cluster,
   for (const TopicPartition& partition : partitions) {
     if (!offsets.contains(partition) || !ends.contains(partition))
       throw Failure(kNotReachable,
-                    "the leader of " + partition.first + "-" + std::to_string(partition.second) + " does not answer");
+                    std::format("the leader of {}-{} does not answer", partition.first, partition.second));
     if (offsets[partition] < 0) offsets[partition] = ends.at(partition);
   }
   return offsets;

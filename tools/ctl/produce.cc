@@ -2,6 +2,7 @@
 // `chronikctl produce`.
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <iostream>
 #include <map>
 #include <optional>
@@ -69,7 +70,7 @@ int LineProducer::Run() {
   const Metadata metadata = ReadMetadata(globals_, client_);
   partitions_ = FindTopic(globals_, metadata, options_.topic).partition_cnt;
   if (options_.partition >= partitions_)
-    throw Failure(kNotFound, "topic '" + options_.topic + "' has no partition " + std::to_string(options_.partition));
+    throw Failure(kNotFound, std::format("topic '{}' has no partition {}", options_.topic, options_.partition));
   std::optional<Failure> refusal;  // of a line; those before it are delivered
   try {
     SendInput();
@@ -89,7 +90,7 @@ int LineProducer::Run() {
 std::string LineProducer::FatalError() const {
   std::string cause(512, '\0');
   if (rd_kafka_fatal_error(client_.get(), cause.data(), cause.size()) == RD_KAFKA_RESP_ERR_NO_ERROR) return "";
-  return "cannot produce to topic '" + options_.topic + "': " + cause.substr(0, cause.find('\0'));
+  return std::format("cannot produce to topic '{}': {}", options_.topic, cause.substr(0, cause.find('\0')));
 }
 
 // A message may queue for any time behind others, or behind a quota. So --timeout limits only the time in which the
@@ -113,15 +114,15 @@ void LineProducer::SendInput() {
     }
     Poll(0);
   }
-  if (parser_.held() > 0) Warn(std::to_string(parser_.held()) + " records of unfinished transactions are left out");
+  if (parser_.held() > 0) Warn(std::format("{} records of unfinished transactions are left out", parser_.held()));
 }
 
 void LineProducer::Send(InputMessage message) {
-  const auto not_sent = [this] { return "line " + std::to_string(input_.number()) + " not sent: "; };
+  const auto not_sent = [this] { return std::format("line {} not sent: ", input_.number()); };
   if (message.partition >= partitions_) {
-    throw Failure(kNotFound, not_sent() + "topic '" + options_.topic + "' has no partition " +
-                                 std::to_string(message.partition) +
-                                 (options_.json ? "; --repartition places records by their keys" : ""));
+    throw Failure(kNotFound,
+                  std::format("{}topic '{}' has no partition {}{}", not_sent(), options_.topic, message.partition,
+                              options_.json ? "; --repartition places records by their keys" : ""));
   }
   rd_kafka_resp_err_t error = Enqueue(message);
   while (error == RD_KAFKA_RESP_ERR__QUEUE_FULL && ledger_.awaits_reports()) {
@@ -165,9 +166,10 @@ int64_t LineProducer::SkippedCount() const {
 }
 
 std::string LineProducer::SkippedText() const {
-  std::string text = std::to_string(SkippedCount()) +
-                     " records of other topics are not stored; --skip-other-topics allows that. To store them, run "
-                     "this command on the same input for:";
+  std::string text = std::format(
+      "{} records of other topics are not stored; --skip-other-topics allows that. To store them, run this command on "
+      "the same input for:",
+      SkippedCount());
   for (const auto& [topic, count] : skipped_) text += " " + ShellWord(topic);
   return text;
 }
@@ -179,7 +181,7 @@ void LineProducer::PrintCounts() const {
   out["delivered"] = Json::Int64{ledger_.delivered()};
   out["failed"] = Json::Int64{ledger_.failed()};
   if (skipped > 0) out["skipped"] = Json::Int64{skipped};
-  PrintOutcome(globals_, out, std::to_string(ledger_.delivered()) + " messages delivered");
+  PrintOutcome(globals_, out, std::format("{} messages delivered", ledger_.delivered()));
 }
 
 void LineProducer::ThrowIfIncomplete(const std::optional<Failure>& refusal) const {
@@ -189,12 +191,12 @@ void LineProducer::ThrowIfIncomplete(const std::optional<Failure>& refusal) cons
   const ExitCode code = text.empty() && refusal ? refusal->code : kFailed;
   const auto add = [&text](const std::string& sentence) { text += (text.empty() ? "" : "\n  ") + sentence; };
   if (refusal) add(refusal->what());
-  if (ledger_.failed() > 0) add(std::to_string(ledger_.failed()) + " messages failed:");
+  if (ledger_.failed() > 0) add(std::format("{} messages failed:", ledger_.failed()));
   for (const std::string& sentence : ledger_.Failures()) add(sentence);
   if (!skipped_.empty() && !options_.skip_other_topics) add(SkippedText());
   if (text.empty()) return;
   if (!input_.at_end() && input_.number() > 0)
-    add("the input after line " + std::to_string(input_.number()) + " was not read");
+    add(std::format("the input after line {} was not read", input_.number()));
   throw Failure(code, text);
 }
 

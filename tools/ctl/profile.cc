@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <format>
 #include <map>
 #include <vector>
 
@@ -44,8 +45,8 @@ std::string ProfilePath(const std::string& profile) {
     if (name == profile) return path;
     names.push_back(name);
   }
-  throw Failure(kUsage, "there is no profile " + ProfileDirectory() + "/" + profile + ".properties" +
-                            config::Suggestion(profile, names));
+  throw Failure(kUsage, std::format("there is no profile {}/{}.properties{}", ProfileDirectory(), profile,
+                                    config::Suggestion(profile, names)));
 }
 
 constexpr std::string_view kLocalServers = "local";
@@ -78,7 +79,8 @@ bool IsOfAnotherCluster(const Globals& globals, const std::string& profile) try 
   request.topics.emplace();
   return Ask<protocol::MetadataResponse>(there, request).cluster_id != own;
 } catch (const Failure& failure) {
-  Warn("using this machine's broker, which may not be in the cluster of profile '" + profile + "': " + failure.what());
+  Warn(std::format("using this machine's broker, which may not be in the cluster of profile '{}': {}", profile,
+                   failure.what()));
   return false;
 }
 
@@ -95,8 +97,9 @@ void CheckFallback(const Globals& globals, const client::ClientConfig& client, c
             " names no cluster; add bootstrap.servers=HOST:PORT, or bootstrap.servers=local for this machine's broker");
   }
   if (IsOfAnotherCluster(globals, profile)) {
-    throw Failure(kUsage, file + " has no bootstrap.servers, and replaces CHRONIKCTL_PROFILE=" + profile +
-                              ", which names another cluster; add --bootstrap or --data-dir");
+    throw Failure(kUsage, std::format("{} has no bootstrap.servers, and replaces CHRONIKCTL_PROFILE={}, which names "
+                                      "another cluster; add --bootstrap or --data-dir",
+                                      file, profile));
   }
 }
 
@@ -109,8 +112,8 @@ client::ClientConfig ChooseClientConfig(const Globals& globals, const std::strin
 
   if (globals.bootstrap.empty() && NamesABroker(globals)) {
     if (!profile.empty() && IsOfAnotherCluster(globals, profile))
-      throw Failure(kUsage,
-                    "--profile " + profile + " names another cluster than the broker at " + AdminAddress(globals));
+      throw Failure(kUsage, std::format("--profile {} names another cluster than the broker at {}", profile,
+                                        AdminAddress(globals)));
   } else if (globals.bootstrap.empty()) {
     // An unset variable in a script must lead neither to this machine's broker nor to the shell's profile.
     const bool named_by_option = !client.bootstrap_servers.empty() && !(file.empty() && profile.empty());

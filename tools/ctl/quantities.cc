@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/quantities.h"
 
+#include <format>
 #include <optional>
 
 #include "kernel/config/option.h"
@@ -47,16 +48,19 @@ std::string PlainNumber(const std::string& text, Measure measure) {
   const bool in_seconds = measure == Measure::kSeconds;
   const int64_t unit = in_seconds ? 1'000'000'000 : 1'000'000;
   if (*amount % unit != 0)
-    throw Failure(kUsage, "'" + text + "' is not a whole number of " + (in_seconds ? "seconds" : "milliseconds"));
+    throw Failure(kUsage,
+                  std::format("'{}' is not a whole number of {}", text, in_seconds ? "seconds" : "milliseconds"));
   return std::to_string(*amount / unit);
 }
 
 std::string PlainConfigValue(const std::string& name, const std::string& value) {
   if (const std::optional<std::string> unit = DoubtedUnit(name, value)) {
     const std::string advice = *unit == "B" ? "10GiB" : "7d";
-    throw Failure(kUsage, name + "=" + value + " means " + value + *unit +
-                              ", so records would be deleted early; write a unit, as in " + advice + " or " + value +
-                              *unit + ", or -1 for no limit");
+    throw Failure(
+        kUsage,
+        std::format(
+            "{}={} means {}{}, so records would be deleted early; write a unit, as in {} or {}{}, or -1 for no limit",
+            name, value, value, *unit, advice, value, *unit));
   }
   const std::optional<Measure> measure = MeasureOfConfig(name);
   if (!measure || !ParseAmount(value, *measure).ok()) return value;

@@ -2,6 +2,7 @@
 #include "tools/ctl/read_progress.h"
 
 #include <algorithm>
+#include <format>
 
 namespace chronik::ctl {
 
@@ -48,8 +49,8 @@ std::string ReadProgress::StalledText() const {
   std::string text;
   for (const auto& [partition, state] : open_) {
     text += (text.empty() ? "" : ", ") + std::to_string(partition);
-    text += state.next + 1 == state.end ? " (offset " : " (offsets " + std::to_string(state.next) + " to ";
-    text += std::to_string(state.end - 1) + ")";
+    text += state.next + 1 == state.end ? " (offset " : std::format(" (offsets {} to ", state.next);
+    text += std::format("{})", state.end - 1);
   }
   return text;
 }

@@ -2,6 +2,7 @@
 #include "tools/ctl/record_client.h"
 
 #include <chrono>
+#include <format>
 #include <thread>
 
 #include "kernel/protocol/errors.h"
@@ -17,7 +18,7 @@ namespace {
 constexpr int16_t kLastVersionWithNames = 12;  // of Fetch and Produce
 
 std::string PartitionText(const TopicPartition& partition) {
-  return partition.first + "-" + std::to_string(partition.second);
+  return std::format("{}-{}", partition.first, partition.second);
 }
 
 template <class T>
@@ -87,7 +88,7 @@ RecordsRefused RefusalIn(const protocol::ProduceResponse::PartitionProduceRespon
     reason = result.record_errors.front().batch_index_error_message.value_or(reason);
   }
   const std::string name(protocol::KafkaErrorName(static_cast<protocol::KafkaError>(result.error_code)));
-  return {reason + " (" + name + ")", index};
+  return {std::format("{} ({})", reason, name), index};
 }
 
 bool HasRecordsOrError(const protocol::FetchResponse& response) {
@@ -126,8 +127,7 @@ RecordPage FetchRecords(const Globals& globals, const KafkaCluster& cluster, con
     CheckKafka(result.error_code, PartitionText(partition));
     if (result.records) page = DecodePage(result.records->Flatten(), offset);
     if (page.next == offset && offset < result.high_watermark)
-      throw StaleMetadata(kFailed,
-                          PartitionText(partition) + ": offset " + std::to_string(offset) + " cannot be read now");
+      throw StaleMetadata(kFailed, std::format("{}: offset {} cannot be read now", PartitionText(partition), offset));
     return kOk;
   });
   return page;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <format>
 
 #include "tools/ctl/command.h"
 
@@ -37,7 +38,7 @@ char FieldLetter(char given, std::string_view letters) {
   if (letters.contains(letter)) return letter;
   std::string known;
   for (const char each : letters) known.append(" %").push_back(each);
-  RefuseFormat(std::string("has %") + given + ", which is not one of" + known);
+  RefuseFormat(std::format("has %{}, which is not one of{}", given, known));
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include "tools/ctl/record_printer.h"
 
 #include <algorithm>
+#include <format>
 #include <iostream>
 #include <utility>
 
@@ -80,8 +81,7 @@ std::optional<std::string> RecordPrinter::Decode(const std::string& part, const 
     return decoder_(encoded);
   } catch (const Undecodable& fault) {
     ++undecoded_;
-    Warn("partition " + std::to_string(partition) + ", offset " + std::to_string(record.offset) +
-         " is not decoded: " + fault.what());
+    Warn(std::format("partition {}, offset {} is not decoded: {}", partition, record.offset, fault.what()));
     return std::nullopt;
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/rejoin_loss.h"
 
+#include <format>
 #include <vector>
 
 #include "kernel/archive/sweep.h"
@@ -23,7 +24,7 @@ Result<protocol::MetadataResponse> AskOtherNodes(Globals globals, const metadata
     if (broker.listeners.empty()) broker.listeners = {{"", broker.host, broker.port}};
     for (const metadata::Endpoint& listener : broker.listeners) {
       const bool is_ipv6 = listener.host.contains(':');
-      globals.bootstrap = (is_ipv6 ? "[" + listener.host + "]" : listener.host) + ":" + std::to_string(listener.port);
+      globals.bootstrap = std::format("{}:{}", is_ipv6 ? "[" + listener.host + "]" : listener.host, listener.port);
       try {
         auto response = Ask<protocol::MetadataResponse>(globals, request);
         if (response.cluster_id == image.cluster_id()) return response;
@@ -68,7 +69,7 @@ std::string LossOfRejoin(const Globals& globals, OfflineStore& store, const meta
     if (!place || !log.ok() || log->terms.empty() || log->bounds.next_offset == log->bounds.first_offset) continue;
     const metadata::Topic& topic = *image.FindTopic(place->topic);
     if (!IsAccountedFor(*cluster, topic, place->partition, self, log->terms.back().term))
-      names += (names.empty() ? "" : ", ") + topic.name + "-" + std::to_string(place->partition.value);
+      names += std::format("{}{}-{}", names.empty() ? "" : ", ", topic.name, place->partition.value);
   }
   if (names.empty()) return names;
   return "the node may delete its records of these partitions, which were recovered without them or have no known "

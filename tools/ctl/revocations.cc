@@ -2,6 +2,7 @@
 #include "tools/ctl/revocations.h"
 
 #include <algorithm>
+#include <format>
 #include <iostream>
 #include <string>
 #include <thread>
@@ -29,7 +30,7 @@ void Revocations::Await(const Globals& globals) const {
   }
   const auto left = std::max(std::chrono::ceil<std::chrono::seconds>(end_ - std::chrono::steady_clock::now()),
                              std::chrono::seconds(0));
-  const std::string notice = missed + "; the former rights end there within " + std::to_string(left.count()) + " s";
+  const std::string notice = std::format("{}; the former rights end there within {} s", missed, left.count());
   if (left.count() > globals.timeout_s) throw Failure(kNotInTime, notice + " (security.max_metadata_age)");
   std::cerr << "chronikctl: " << notice << "; waiting for that\n";
   std::this_thread::sleep_until(end_);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/store.h"
 
+#include <format>
 #include <iostream>
 
 #include "kernel/base/size_text.h"
@@ -94,7 +95,7 @@ int MoveReplica(const Globals& globals, const StoreCommand& command) {
   if (request.dirs.empty()) throw Failure(kNotFound, "there is no store '" + command.name + "'");
   const Globals there = KafkaCluster(globals).At(GetAdmin(globals, "/v1/cluster")["node_id"].asInt());
   CheckKafka(Ask<protocol::AlterReplicaLogDirsResponse>(there, request).results.at(0).partitions.at(0).error_code,
-             "moving " + command.topic + "-" + std::to_string(command.partition) + " to store '" + command.name + "'");
+             std::format("moving {}-{} to store '{}'", command.topic, command.partition, command.name));
   return PrintStores(globals, GetAdmin(globals, "/v1/stores"));
 }
 

@@ -8,6 +8,7 @@
 
 #include <cstring>
 #include <ctime>
+#include <format>
 #include <fstream>
 #include <iostream>
 #include <vector>
@@ -41,7 +42,8 @@ Json::Value PartOrError(const Globals& globals, const std::string& name, bool& g
     return read();
   } catch (const Failure& failure) {
     gone = gone || (failure.code == kNotReachable && !BrokerAnswers(globals));
-    if (failure.code != kNotFound) NoteOmission(failure.code, "the bundle lacks '" + name + "': " + failure.what());
+    if (failure.code != kNotFound)
+      NoteOmission(failure.code, std::format("the bundle lacks '{}': {}", name, failure.what()));
     Json::Value error;
     error["error"] = failure.what();
     return error;

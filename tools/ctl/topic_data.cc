@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <iostream>
 #include <map>
 #include <thread>
@@ -74,7 +75,7 @@ int64_t DeleteBefore(const Globals& leader, const TopicPartition& partition, int
   const auto result = Ask<protocol::DeleteRecordsResponse>(leader, request).topics.at(0).partitions.at(0);
   // The response has no field for a reason.
   const bool forbidden = result.error_code == std::to_underlying(protocol::KafkaError::kPolicyViolation);
-  CheckKafka(result.error_code, partition.first + "-" + std::to_string(partition.second),
+  CheckKafka(result.error_code, std::format("{}-{}", partition.first, partition.second),
              forbidden ? "the topic is protected, a read-only copy, or its cleanup.policy is not delete" : "");
   return result.low_watermark;
 }
@@ -96,8 +97,8 @@ int TryDeleteRecords(const Globals& globals, const DeleteRecordsOptions& options
   const auto starts = ResolvePosition(cluster, partitions, "--before", "beginning");
   for (const auto& [partition, end] : ResolvePosition(cluster, partitions, "--before", "end")) {
     if (wanted.at(partition) > end)
-      throw Failure(kFailed, "partition " + std::to_string(partition.second) + " ends at offset " +
-                                 std::to_string(end) + ", before " + options.before + "; nothing was deleted");
+      throw Failure(kFailed, std::format("partition {} ends at offset {}, before {}; nothing was deleted",
+                                         partition.second, end, options.before));
   }
   Json::Value out;
   out["executed"] = options.execute;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <iostream>
 #include <memory>
 #include <set>
@@ -56,7 +57,7 @@ Json::Value TransactionJson(const Transaction& transaction, int64_t idle_s) {
 
 Table TransactionTable(const Json::Value& transactions) {
   const auto seconds = [](const Json::Value& ms) {
-    return ms.isNull() ? "-" : std::to_string(ms.asInt64() / 1000) + "s";
+    return ms.isNull() ? "-" : std::format("{}s", ms.asInt64() / 1000);
   };
   Table table({"TRANSACTION", "PRODUCER", "STATE", "OPEN", "IDLE", "TIMEOUT", "PROBLEM", "TOPICS"});
   for (const Json::Value& one : transactions) {
@@ -74,8 +75,9 @@ Table TransactionTable(const Json::Value& transactions) {
 std::vector<Transaction> VisibleTransactions(const Globals& globals) {
   TransactionSurvey survey = SurveyTransactions(globals);
   if (survey.unread_partitions > 0)
-    NoteOmission(kFailed, std::to_string(survey.unread_partitions) +
-                              " partitions were not examined: they have no leader, or this client may not read them");
+    NoteOmission(kFailed,
+                 std::format("{} partitions were not examined: they have no leader, or this client may not read them",
+                             survey.unread_partitions));
   return std::move(survey.transactions);
 }
 
@@ -96,8 +98,9 @@ Transaction ChosenTransaction(const Globals& globals, const TransactionCommand& 
       return transaction;
   }
   if (command.id.empty())
-    throw Failure(kNotFound, "producer " + std::to_string(command.producer_id) +
-                                 " has no hanging transaction; name others by their transactional id");
+    throw Failure(kNotFound,
+                  std::format("producer {} has no hanging transaction; name others by their transactional id",
+                              command.producer_id));
   throw Failure(kNotFound, "there is no transactional id '" + command.id + "' that this client may describe");
 }
 
@@ -120,11 +123,12 @@ int PrintTransaction(const Globals& globals, const Json::Value& transaction) {
 int TransactionAbort(const Globals& globals, const TransactionCommand& command) {
   const Transaction transaction = ChosenTransaction(globals, command);
   if (transaction.state == kHiddenState)
-    throw Failure(kFailed, "the transaction of producer " + std::to_string(transaction.producer_id) +
-                               " may still commit: a coordinator is down, or this client may not describe all "
-                               "transactional ids, topics and their configs");
+    throw Failure(kFailed, std::format("the transaction of producer {} may still commit: a coordinator is down, or "
+                                       "this client may not describe all transactional ids, topics and their configs",
+                                       transaction.producer_id));
   if (transaction.state != "Ongoing" && transaction.state != kHangingState)
-    throw Failure(kFailed, "transaction '" + transaction.id + "' cannot be aborted in state " + transaction.state);
+    throw Failure(kFailed,
+                  std::format("transaction '{}' cannot be aborted in state {}", transaction.id, transaction.state));
   if (command.execute) AbortTransaction(globals, transaction);
   Json::Value out = TransactionJson(transaction, command.idle_s);
   out["aborted"] = command.execute;

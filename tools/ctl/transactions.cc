@@ -2,6 +2,7 @@
 #include "tools/ctl/transactions.h"
 
 #include <algorithm>
+#include <format>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -56,7 +57,7 @@ OpenWrites FindOpenWrites(const KafkaCluster& cluster) {
 
 void ReadCoordinator(const KafkaCluster& cluster, int32_t broker, std::vector<Transaction>& transactions) {
   const auto listed = Ask<protocol::ListTransactionsResponse>(cluster.At(broker), protocol::ListTransactionsRequest());
-  CheckKafka(listed.error_code, "the transactions of node " + std::to_string(broker));
+  CheckKafka(listed.error_code, std::format("the transactions of node {}", broker));
   for (auto next = listed.transaction_states.begin(); next != listed.transaction_states.end();) {
     protocol::DescribeTransactionsRequest request;
     for (; next != listed.transaction_states.end() && request.transactional_ids.size() < kResourcesPerRequest; ++next)
@@ -172,7 +173,7 @@ void WriteAbortMarker(const KafkaCluster& cluster, const TopicPartition& partiti
   marker.topics.push_back({partition.first, {partition.second}});
   const auto response = Ask<protocol::WriteTxnMarkersResponse>(cluster.AtLeader(partition), request);
   CheckKafka(response.markers.at(0).topics.at(0).partitions.at(0).error_code,
-             partition.first + "-" + std::to_string(partition.second));
+             std::format("{}-{}", partition.first, partition.second));
 }
 
 }  // namespace

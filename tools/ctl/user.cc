@@ -3,6 +3,7 @@
 
 #include <chronik/sdk/secret_file.h>
 
+#include <format>
 #include <iostream>
 
 #include "kernel/base/printable.h"
@@ -24,7 +25,7 @@ std::string ReadPassword() {
   const std::string subject = "the password on standard input ";
   if (password.empty()) throw Failure(kUsage, subject + "is empty");
   if (password.size() > kPasswordBytesMax)
-    throw Failure(kUsage, subject + "has more than " + std::to_string(kPasswordBytesMax) + " bytes");
+    throw Failure(kUsage, std::format("{}has more than {} bytes", subject, kPasswordBytesMax));
   // Spaces may be part of a password.
   const auto lines = sdk::WithoutComments(sdk::FilledLines(sdk::PlainText(password), "\r"));
   if (lines.size() == 1) {
@@ -40,7 +41,7 @@ std::string ReadPassword() {
 int PrintUser(const Globals& globals, const Json::Value& response, const std::string& name,
               const std::string& outcome) {
   AwaitRevocation(globals, response);
-  return PrintOutcome(globals, response, "user " + Printable(name) + " " + outcome);
+  return PrintOutcome(globals, response, std::format("user {} {}", Printable(name), outcome));
 }
 
 }  // namespace

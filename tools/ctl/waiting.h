@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <format>
 #include <iostream>
 #include <string>
 #include <thread>
@@ -42,7 +43,7 @@ void AwaitNone(const Waiting& waiting, const std::string& what, Count count) {
     left = now;
     return left == 0;
   });
-  if (!done) throw Failure(kNotInTime, what + ": " + std::to_string(left));
+  if (!done) throw Failure(kNotInTime, std::format("{}: {}", what, left));
 }
 
 }  // namespace chronik::ctl

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Translates the node's id, its peers and the replication defaults.
 #include <algorithm>
+#include <format>
 #include <limits>
 #include <optional>
 #include <string>
@@ -56,21 +57,23 @@ void CheckAlone(Draft& draft, uint64_t id) {
   if (factor != nullptr && metadata::ParseConfigInteger(factor->value).value_or(1) > 1)
     draft.Refuse(factor, Printable(factor->value) + ' ' + why);
   // Larger ids, such as 1001, are common for a single broker.
-  if (id >= 2 && id <= 9) draft.Refuse(IdSetting(draft), std::to_string(id) + ' ' + why);
+  if (id >= 2 && id <= 9) draft.Refuse(IdSetting(draft), std::format("{} {}", id, why));
 }
 
 // A container sees only its own settings, and those name the other brokers only if each is a controller too.
 void CheckKnowsCluster(Draft& draft, const std::vector<config::Peer>& voters, std::optional<uint64_t> id) {
   const Setting* const roles = draft.settings.Find("process.roles");
   if (roles != nullptr && (!HasRole(draft, "broker") || !HasRole(draft, "controller"))) {
-    draft.Refuse(roles, Quoted(roles->value) + " is not broker,controller, and every node of chronik is both; remove " +
-                            "the controllers, and " + kNameAllBrokers);
+    draft.Refuse(
+        roles,
+        std::format("{} is not broker,controller, and every node of chronik is both; remove the controllers, and {}",
+                    Quoted(roles->value), kNameAllBrokers));
   } else if (voters.empty()) {
     CheckAlone(draft, id.value_or(1));
   } else if (!id && voters.size() > 1) {
     draft.Refuse(VotersSetting(draft), "needs node.id");
   } else if (id && std::ranges::count(voters, *id, &config::Peer::id) == 0) {
-    draft.Refuse(VotersSetting(draft), "lacks this node, " + std::to_string(*id) + "; " + kNameAllBrokers);
+    draft.Refuse(VotersSetting(draft), std::format("lacks this node, {}; {}", *id, kNameAllBrokers));
   }
 }
 
@@ -143,7 +146,7 @@ void TranslateIdentity(Draft& draft) {
   const uint64_t id = given == 0U ? substitute : given.value_or(peers.empty() ? 1 : peers.front().id);
   draft.values["cluster.node_id"] = draft.result.node_id = static_cast<int64_t>(id);
   draft.Note(Outcome::kTranslated, IdSetting(draft),
-             given == 0U ? "cluster.node_id; ids begin at 1, so clients see node 0 as broker " + std::to_string(id)
+             given == 0U ? std::format("cluster.node_id; ids begin at 1, so clients see node 0 as broker {}", id)
                          : "cluster.node_id");
   const auto self = std::ranges::find(peers, id, &config::Peer::id);
   if (peers.size() > 1 && self != peers.end()) TranslatePeers(draft, peers, *self);
@@ -161,8 +164,8 @@ void TranslateReplication(Draft& draft) {
       draft.values.try_emplace("cluster.replication_factor", nodes >= kSafeReplicas ? kSafeReplicas : 1).first->second);
   const Setting* const factor = draft.settings.Find("default.replication.factor");
   if (wanted > nodes) {
-    draft.Refuse(factor, std::to_string(wanted) + " needs as many brokers, and the settings name " +
-                             std::to_string(nodes) + "; lower it, or " + kNameAllBrokers);
+    draft.Refuse(factor, std::format("{} needs as many brokers, and the settings name {}; lower it, or {}", wanted,
+                                     nodes, kNameAllBrokers));
   } else if (wanted == 2 && nodes >= kSafeReplicas) {
     draft.Note(Outcome::kTranslated, factor, "three replicas, because two tolerate no failure here");
   }
@@ -171,12 +174,12 @@ void TranslateReplication(Draft& draft) {
   draft.values["cluster.min_insync_replicas"] = possible;
   if (possible < in_sync) {
     draft.Note(Outcome::kTranslated, draft.settings.Find("min.insync.replicas"),
-               std::to_string(possible) + ", the number of nodes");
+               std::format("{}, the number of nodes", possible));
   }
   if (possible <= wanted) return;
   draft.values["cluster.replication_factor"] = possible;
   draft.Note(Outcome::kTranslated, draft.settings.Find("min.insync.replicas"),
-             "cluster.replication_factor, which it raises to " + std::to_string(possible));
+             std::format("cluster.replication_factor, which it raises to {}", possible));
 }
 
 }  // namespace chronik::from_kafka

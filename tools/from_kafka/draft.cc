@@ -2,6 +2,7 @@
 #include "tools/from_kafka/draft.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "kernel/config/listeners.h"
@@ -43,7 +44,8 @@ void Draft::Set(const Setting* setting, const std::string& key, std::string_view
   if (setting == nullptr) return;
   const Result<config::Value> value = config::ParseValue(SpecOf(key), text);
   if (!value.ok()) {
-    Refuse(setting, Quoted(setting->value) + " does not fit " + key + ": " + Printable(value.error().message));
+    Refuse(setting,
+           std::format("{} does not fit {}: {}", Quoted(setting->value), key, Printable(value.error().message)));
     return;
   }
   values[key] = *value;
@@ -89,21 +91,21 @@ std::string Draft::KernelToml() const {
   std::map<std::string, std::string> sections;
   for (const auto& [key, value] : values) {
     const config::OptionSpec& spec = SpecOf(key);
-    sections[spec.section] += spec.key + " = " + TomlValue(spec, value) + '\n';
+    sections[spec.section] += std::format("{} = {}\n", spec.key, TomlValue(spec, value));
   }
   std::string out = "# Translated from the settings of an Apache Kafka broker.\n";
   for (const auto& [section, lines] : sections) out.append("\n[").append(section).append("]\n").append(lines);
   for (const config::Listener& listener : listeners) out += '\n' + config::ListenerTable(listener);
   for (size_t i = 0; i < store_directories.size(); ++i) {
-    out += "\n[[stores]]\nname = \"disk" + std::to_string(i + 2) +
-           "\"\ndirectory = " + config::QuoteToml(store_directories[i]) + '\n';
+    out += std::format("\n[[stores]]\nname = \"disk{}\"\ndirectory = {}\n", i + 2,
+                       config::QuoteToml(store_directories[i]));
   }
   return out;
 }
 
 std::string Draft::Toml() const {
   std::string out = KernelToml() + (transport.empty() ? "" : "\n[plugins.transport]\n");
-  for (const auto& [key, value] : transport) out += key + " = " + config::QuoteToml(value) + '\n';
+  for (const auto& [key, value] : transport) out += std::format("{} = {}\n", key, config::QuoteToml(value));
   return out;
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <format>
 
 #include "kernel/config/environment.h"
 #include "kernel/config/text.h"
@@ -79,7 +80,7 @@ void KafkaSettings::ReadProperties(const Inputs& inputs, std::vector<Finding>& f
   }
   for (const client::Property& property : client::ParseJavaProperties(text)) {
     const std::string& key = property.key;
-    std::string where = path + ':' + std::to_string(property.line);
+    std::string where = std::format("{}:{}", path, property.line);
     // An invisible character may hide a security setting.
     if (!std::ranges::all_of(key, [](char c) { return c > ' ' && c <= '~' && c != '"'; })) {
       findings.push_back({Outcome::kRefused, where, "is not KEY=VALUE with a key in ASCII"});

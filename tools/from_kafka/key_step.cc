@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Applies the settings that a key stands for, and judges those that no step has taken.
 #include <algorithm>
+#include <format>
 #include <optional>
 #include <ranges>
 #include <string>
@@ -88,7 +89,7 @@ void FitLimits(Draft& draft) {
       draft.NumberOf("broker.message_max_bytes") > batch) {
     draft.values["broker.message_max_bytes"] = batch;
     draft.Note(Outcome::kTranslated, draft.settings.Find("message.max.bytes"),
-               std::to_string(batch) + ", which is all that a request and the log store take");
+               std::format("{}, which is all that a request and the log store take", batch));
   }
   int64_t least = request;
   for (const char* key : {"broker.max_request_memory_per_connection", "broker.max_request_memory"}) {

@@ -2,6 +2,7 @@
 #include "tools/from_kafka/meeting.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "kernel/metadata/config_value.h"
@@ -32,11 +33,11 @@ std::string AddressIn(const std::string& broker) { return broker.substr(broker.f
 // Gives each broker without an id one from 1001 on, as Kafka does. A single broker is node 1.
 std::string WithIds(std::vector<std::string> brokers) {
   int next = brokers.size() == 1 ? 1 : 1001;
-  const auto has_next = [&next](const std::string& broker) { return broker.starts_with(std::to_string(next) + '@'); };
+  const auto has_next = [&next](const std::string& broker) { return broker.starts_with(std::format("{}@", next)); };
   for (std::string& broker : brokers) {
     if (!broker.starts_with(kWithoutId)) continue;
     while (std::ranges::any_of(brokers, has_next)) ++next;
-    broker = std::to_string(next) + '@' + AddressIn(broker);
+    broker = std::format("{}@{}", next, AddressIn(broker));
   }
   return Joined(brokers, ",");
 }
@@ -97,8 +98,8 @@ std::optional<std::string> Meeting::Observe(const std::vector<std::string>& noti
   }
   if (std::exchange(waiting_, waiting) != waiting) last_change_ = elapsed;
   if (waiting.size() < seeker_.fewest_brokers) {
-    obstacle_ = "the replication factor needs " + std::to_string(seeker_.fewest_brokers) +
-                " brokers, and ZooKeeper has " + std::to_string(waiting.size());
+    obstacle_ = std::format("the replication factor needs {} brokers, and ZooKeeper has {}", seeker_.fewest_brokers,
+                            waiting.size());
     return std::nullopt;
   }
   obstacle_ = "the broker " + Printable(*waiting.begin()) + " has not named the cluster's nodes";

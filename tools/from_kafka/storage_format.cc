@@ -2,6 +2,7 @@
 #include "tools/from_kafka/storage_format.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <string_view>
 #include <utility>
@@ -87,7 +88,7 @@ Result<StorageFormat> ParseStorageFormat(const std::vector<std::string>& argumen
     if (Is(option, {"-N", "--no-initial-controllers"}) || Is(option, {"-s", "--standalone"}) ||
         Is(option, {"-g", "--ignore-formatted"}))
       continue;
-    if (!option.starts_with('-')) return BadArgument("argument " + std::to_string(i + 1) + " is no option");
+    if (!option.starts_with('-')) return BadArgument(std::format("argument {} is no option", i + 1));
     const bool attached = option.size() < arguments[i].size();
     if (!attached && ++i == arguments.size()) return BadArgument(Quoted(option) + " needs a value");
     const std::string value = attached ? arguments[i].substr(option.size() + 1) : arguments[i];
@@ -113,9 +114,9 @@ std::vector<std::string> ArgumentsOf(const StorageFormat& format) {
   if (!format.initial_controllers.empty()) arguments.push_back("--initial-controllers=" + format.initial_controllers);
   if (format.joins) arguments.emplace_back("--no-initial-controllers");
   for (const SaltedPassword& one : format.passwords) {
-    arguments.push_back("--add-scram=" + std::string(security::ScramName(one.mechanism)) + "=[name=" + one.user +
-                        ",iterations=" + std::to_string(one.iterations) + ",salt=" + security::EncodeBase64(one.salt) +
-                        ",saltedpassword=" + security::EncodeBase64(one.salted) + ']');
+    arguments.push_back(std::format("--add-scram={}=[name={},iterations={},salt={},saltedpassword={}]",
+                                    security::ScramName(one.mechanism), one.user, one.iterations,
+                                    security::EncodeBase64(one.salt), security::EncodeBase64(one.salted)));
   }
   return arguments;
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <map>
 #include <optional>
 #include <set>
@@ -115,11 +116,11 @@ void CheckMember(Draft& draft, const Member& member, const std::vector<Member>& 
   const std::string path = Printable(member.inputs.properties_path);
   if (!member.id) return draft.Refuse(path, "needs node.id or broker.id");
   if (std::ranges::count(members, member.id, &Member::id) > 1)
-    draft.Refuse(path, "has the id " + std::to_string(*member.id) + ", and so has another file");
+    draft.Refuse(path, std::format("has the id {}, and so has another file", *member.id));
   // The missing voter may be a broker too.
   for (const config::Peer& voter : member.controller ? member.voters : std::vector<config::Peer>()) {
     if (std::ranges::count(members, std::optional(voter.id), &Member::id) == 0)
-      draft.Refuse(path, "names the voter " + std::to_string(voter.id) + ", whose file is missing");
+      draft.Refuse(path, std::format("names the voter {}, whose file is missing", voter.id));
   }
 }
 

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
+#include <format>
 #include <fstream>
 #include <iostream>
 #include <iterator>
@@ -42,7 +43,7 @@ std::string MemoryFile(const std::string& text) {
   const int file = ::memfd_create("chronik-launch", 0);
   if (file < 0 || ::write(file, text.data(), text.size()) != static_cast<ssize_t>(text.size()))
     throw std::system_error(errno, std::generic_category(), "cannot make a file in memory");
-  return "/proc/self/fd/" + std::to_string(file);
+  return std::format("/proc/self/fd/{}", file);
 }
 
 std::string ConfigFile(const from_kafka::Translation& translation) {
@@ -148,8 +149,8 @@ int Launch(Options options) {
   if (options.format) return Format(options, *inputs);
   if (const auto seeker = from_kafka::SeekerOf(*inputs)) {
     if (const auto error = FindCluster(options, *seeker, *inputs))
-      return Refuse("zookeeper.connect: " + error->message +
-                    ". A single broker needs no zookeeper.connect; otherwise " + from_kafka::kNameAllBrokers);
+      return Refuse(std::format("zookeeper.connect: {}. A single broker needs no zookeeper.connect; otherwise {}",
+                                error->message, from_kafka::kNameAllBrokers));
   }
   from_kafka::Translation translation = from_kafka::Translate(*inputs);
   if (!translation.has_broker_settings && !options.default_config.empty())

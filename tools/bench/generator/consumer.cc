@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <format>
 #include <map>
 #include <span>
 #include <type_traits>
@@ -94,11 +95,10 @@ Totals ReadBatches(Source& source, size_t size, const std::string& context, Part
     const int64_t last_delta = LoadBig<int32_t>(header.data() + records::kLastOffsetDeltaAt);
     if (header[records::kMagicAt] != records::kMagicV2 || bytes < static_cast<int64_t>(header.size()) || count < 1 ||
         count != last_delta + 1) {
-      Fail(context + "malformed batch header at offset " + std::to_string(partition.start_offset));
+      Fail(std::format("{}malformed batch header at offset {}", context, partition.start_offset));
     }
     if (base_offset != partition.start_offset) {
-      Fail(context + "batch at offset " + std::to_string(base_offset) + ", expected " +
-           std::to_string(partition.start_offset));
+      Fail(std::format("{}batch at offset {}, expected {}", context, base_offset, partition.start_offset));
     }
     const size_t payload = static_cast<size_t>(bytes) - header.size();
     if (payload > size) break;
@@ -123,7 +123,7 @@ Totals ReadPartition(client::KafkaConnection& connection, const std::string& top
   const auto index = LoadBig<int32_t>(head.data());
   const auto error = LoadBig<int16_t>(head.data() + sizeof index);
   const int32_t aborted = std::max(0, LoadBig<int32_t>(head.data() + head.size() - sizeof(int32_t)));  // -1 is null
-  const std::string context = "Fetch of " + topic + "-" + std::to_string(index) + " at " + connection.server() + ": ";
+  const std::string context = std::format("Fetch of {}-{} at {}: ", topic, index, connection.server());
   if (error != 0) Fail(context + ErrorText(error));
   const auto found = unread.find(index);
   if (found == unread.end()) Fail(context + "the partition was not requested");
@@ -147,7 +147,7 @@ Totals ReceiveFetch(client::KafkaConnection& connection, const std::string& topi
     if (name.text() != topic) Fail(context + "the response is for another topic");
     for (auto left = ReadInt<int32_t>(connection); left > 0; --left) totals += ReadPartition(connection, topic, unread);
   }
-  if (connection.remaining() != 0) Fail(context + std::to_string(connection.remaining()) + " surplus bytes");
+  if (connection.remaining() != 0) Fail(std::format("{}{} surplus bytes", context, connection.remaining()));
   return totals;
 }
 
@@ -168,7 +168,7 @@ Totals Consume(const std::string& topic, const Leader& leader) {
     const auto now = std::chrono::steady_clock::now();
     if (fetched.batches > 0) last_progress = now;
     if (now - last_progress > kEmptyFetchesMax) {
-      Fail("Fetch at " + leader.address + ": no complete batch for " + std::to_string(kEmptyFetchesMax.count()) + " s");
+      Fail(std::format("Fetch at {}: no complete batch for {} s", leader.address, kEmptyFetchesMax.count()));
     }
   }
   return totals;

@@ -2,6 +2,7 @@
 #include "tools/bench/generator/discovery.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <sstream>
 #include <thread>
@@ -32,7 +33,7 @@ client::KafkaConnection ConnectToAny(const std::string& brokers) {
       error = failure.what();
     }
   }
-  Fail("cannot connect to " + brokers + ": " + error);
+  Fail(std::format("cannot connect to {}: {}", brokers, error));
 }
 
 constexpr int64_t kLatestTimestamp = -1;
@@ -66,15 +67,15 @@ Status ListOffsets(const std::string& topic, int64_t timestamp, int64_t Partitio
   for (const auto& listed : response.topics) {
     for (const auto& partition : listed.partitions) {
       if (partition.error_code != 0) {
-        return NotReady("ListOffsets of " + topic + "-" + std::to_string(partition.partition_index) + ": " +
-                        ErrorText(partition.error_code));
+        return NotReady(
+            std::format("ListOffsets of {}-{}: {}", topic, partition.partition_index, ErrorText(partition.error_code)));
       }
       offsets[partition.partition_index] = partition.offset;
     }
   }
   for (Partition& partition : leader.partitions) {
     const auto found = offsets.find(partition.index);
-    if (found == offsets.end()) Fail("ListOffsets omits " + topic + "-" + std::to_string(partition.index));
+    if (found == offsets.end()) Fail(std::format("ListOffsets omits {}-{}", topic, partition.index));
     partition.*field = found->second;
   }
   return {};
@@ -85,9 +86,9 @@ Result<Topic> TryDiscoverTopic(client::KafkaConnection& bootstrap, const std::st
   request.topics.emplace().emplace_back().name = name;
   request.allow_auto_topic_creation = false;
   const auto response = bootstrap.Call<protocol::MetadataResponse>(request, kMetadataVersion);
-  if (response.topics.size() != 1) Fail("Metadata lists " + std::to_string(response.topics.size()) + " topics, not 1");
+  if (response.topics.size() != 1) Fail(std::format("Metadata lists {} topics, not 1", response.topics.size()));
   const auto& listed = response.topics.front();
-  if (listed.error_code != 0) return NotReady("Metadata of " + name + ": " + ErrorText(listed.error_code));
+  if (listed.error_code != 0) return NotReady(std::format("Metadata of {}: {}", name, ErrorText(listed.error_code)));
   if (listed.partitions.empty()) return NotReady(name + " has no partitions");
 
   std::map<int32_t, Leader> leaders;
@@ -95,10 +96,10 @@ Result<Topic> TryDiscoverTopic(client::KafkaConnection& bootstrap, const std::st
     const auto broker = std::find_if(response.brokers.begin(), response.brokers.end(),
                                      [&](const auto& known) { return known.node_id == partition.leader_id; });
     if (broker == response.brokers.end()) {
-      return NotReady(name + "-" + std::to_string(partition.partition_index) + " has no leader");
+      return NotReady(std::format("{}-{} has no leader", name, partition.partition_index));
     }
     Leader& leader = leaders[partition.leader_id];
-    leader.address = broker->host + ":" + std::to_string(broker->port);
+    leader.address = std::format("{}:{}", broker->host, broker->port);
     leader.partitions.push_back({.index = partition.partition_index});
   }
   Topic topic{name, static_cast<int32_t>(listed.partitions.size()), {}};

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <format>
 #include <string>
 
 #include "kernel/protocol/errors.h"
@@ -20,7 +21,7 @@ namespace chronik::generator {
 // For example "MESSAGE_TOO_LARGE (10)".
 inline std::string ErrorText(int16_t code) {
   const std::string name(protocol::KafkaErrorName(static_cast<protocol::KafkaError>(code)));
-  return name + " (" + std::to_string(code) + ")";
+  return std::format("{} ({})", name, code);
 }
 
 }  // namespace chronik::generator

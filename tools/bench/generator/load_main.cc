@@ -6,6 +6,7 @@
 #include <csignal>
 #include <cstdint>
 #include <ctime>
+#include <format>
 #include <functional>
 #include <future>
 #include <iostream>
@@ -41,8 +42,7 @@ constexpr int64_t kFlagBytesMax = 64 << 20;
 
 void CheckRange(const std::string& flag, int64_t value, int64_t lowest, int64_t highest) {
   if (value >= lowest && value <= highest) return;
-  Fail("--" + flag + " is " + std::to_string(value) + "; it must be " + std::to_string(lowest) + " to " +
-       std::to_string(highest));
+  Fail(std::format("--{} is {}; it must be {} to {}", flag, value, lowest, highest));
 }
 
 double OwnCpuSeconds() { return static_cast<double>(std::clock()) / CLOCKS_PER_SEC; }
@@ -83,7 +83,7 @@ Json::Value RunProduce(std::chrono::seconds wait) {
   CheckRange("size", FLAGS_size, 1, kFlagBytesMax);
   CheckRange("in_flight", FLAGS_in_flight, 1, 5);  // a broker remembers five batches of an idempotent producer
   if (!(FLAGS_seconds >= 0 && FLAGS_seconds <= 1e6)) {
-    Fail("--seconds is " + std::to_string(FLAGS_seconds) + "; it must be 0 to 1000000");
+    Fail(std::format("--seconds is {}; it must be 0 to 1000000", FLAGS_seconds));
   }
   const Topic topic = DiscoverTopic(FLAGS_brokers, FLAGS_topic, wait);
   const RequestPool pool(topic.name, InitProducer(FLAGS_brokers, wait),

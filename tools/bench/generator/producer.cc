@@ -2,6 +2,7 @@
 #include "tools/bench/generator/producer.h"
 
 #include <deque>
+#include <format>
 #include <string>
 #include <thread>
 
@@ -22,7 +23,7 @@ struct ExpectedAck {
 void ReceiveAck(client::KafkaConnection& connection, const std::string& topic, const ExpectedAck& expected) {
   const auto response = connection.Receive<protocol::ProduceResponse>(kProduceVersion);
   const auto fail = [&](const std::string& why) {
-    Fail("Produce to " + topic + "-" + std::to_string(expected.partition) + " at " + connection.server() + ": " + why);
+    Fail(std::format("Produce to {}-{} at {}: {}", topic, expected.partition, connection.server(), why));
   };
   if (response.responses.size() != 1 || response.responses[0].name != topic ||
       response.responses[0].partition_responses.size() != 1 ||
@@ -32,8 +33,7 @@ void ReceiveAck(client::KafkaConnection& connection, const std::string& topic, c
   const auto& ack = response.responses[0].partition_responses[0];
   if (ack.error_code != 0) fail(ErrorText(ack.error_code) + (ack.error_message ? ": " + *ack.error_message : ""));
   if (ack.base_offset != expected.base_offset) {
-    fail("acknowledged at offset " + std::to_string(ack.base_offset) + ", expected " +
-         std::to_string(expected.base_offset));
+    fail(std::format("acknowledged at offset {}, expected {}", ack.base_offset, expected.base_offset));
   }
 }
 

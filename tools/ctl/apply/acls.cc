@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The [[acls]] of a cluster file. An entry has one principal, one resource and several operations.
 #include <algorithm>
+#include <format>
 
 #include "kernel/metadata/owners.h"
 #include "kernel/security/acl_filter.h"
@@ -70,7 +71,7 @@ metadata::AclResource DeclaredResource(const Entry& entry) {
   }
   if (named.size() != 1)
     entry.Refuse(
-        "", "an ACL needs one of topic, group, transactional_id and cluster, but has " + std::to_string(named.size()));
+        "", std::format("an ACL needs one of topic, group, transactional_id and cluster, but has {}", named.size()));
   return named.front();
 }
 

@@ -2,6 +2,7 @@
 #include "tools/ctl/apply/apply.h"
 
 #include <algorithm>
+#include <format>
 #include <iostream>
 #include <memory>
 #include <ranges>
@@ -40,7 +41,7 @@ int ExportFile(const Line& line, const FileCommand& command) {
   const std::vector<std::string> sections = SectionNames(line);
   for (const std::string& name : command.only) {
     if (std::ranges::count(sections, name) == 0)
-      throw Failure(kUsage, "--only: unknown kind '" + name + "'" + config::Suggestion(name, sections));
+      throw Failure(kUsage, std::format("--only: unknown kind '{}'{}", name, config::Suggestion(name, sections)));
   }
   WarnOfPatterns(command.prefixes);
   std::string text = "# For `chronikctl apply`.\n";
@@ -52,7 +53,7 @@ int ExportFile(const Line& line, const FileCommand& command) {
     try {
       for (const std::string& lines : kind->export_all(line.globals, scope)) text += "\n[[" + section + "]]\n" + lines;
     } catch (const Failure& failure) {
-      throw Failure(failure.code, "cannot export " + section + ": " + failure.what());
+      throw Failure(failure.code, std::format("cannot export {}: {}", section, failure.what()));
     }
   }
   if (command.only.empty() || std::ranges::count(command.only, kTopicKind.section) != 0) NoteIfFiltered(line.globals);
@@ -73,7 +74,7 @@ bool HasDroppedSection(const ObjectKind& kind, Plan& plan) {
   try {
     return plan.ownership().OwnsAny(kind.owner_kind);
   } catch (const Failure& failure) {
-    plan.Note(std::string("whether the file has dropped ") + kind.section + " is unknown: " + failure.what());
+    plan.Note(std::format("whether the file has dropped {} is unknown: {}", kind.section, failure.what()));
     return false;
   }
 }

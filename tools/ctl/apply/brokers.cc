@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The [[brokers]] of a cluster file: the dynamic configs of all brokers, or of one node.
+#include <format>
+
 #include "kernel/metadata/owners.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/apply/declared_configs.h"
@@ -35,7 +37,7 @@ std::vector<std::string> ExportBrokers(const Globals& globals, const NameScope& 
   std::vector<std::string> entries;
   if (!scope.Covers("")) return entries;
   for (const auto& [node, configs] : ReadBrokerConfigs(globals))
-    entries.push_back((node == kAllBrokers ? "" : "node = " + std::to_string(node) + "\n") + ExportConfigs(configs));
+    entries.push_back((node == kAllBrokers ? "" : std::format("node = {}\n", node)) + ExportConfigs(configs));
   return entries;
 }
 

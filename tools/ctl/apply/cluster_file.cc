@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <format>
 #include <iomanip>
 #include <set>
 #include <sstream>
@@ -24,7 +25,7 @@ std::set<std::string> TomlFilesAt(const std::string& path) {
     if (item.path().extension() == ".toml" && !item.path().filename().string().starts_with('.'))
       files.insert(item.path().string());
   }
-  if (error) throw Failure(kUsage, "cannot read the folder " + path + ": " + error.message());
+  if (error) throw Failure(kUsage, std::format("cannot read the folder {}: {}", path, error.message()));
   if (files.empty()) throw Failure(kUsage, "the folder " + path + " has no *.toml file");
   return files;
 }
@@ -35,11 +36,11 @@ void ReadOwnerKey(const Entry& root, FileIdentity& identity) {
   if (!root.Has("owner")) return;
   const std::string owner = root.String("owner");
   if (owner.empty() || owner.size() > kOwnerBytesMax || owner.find_first_not_of(kAllowed) != std::string::npos) {
-    root.Refuse("owner", "owner must be 1 to " + std::to_string(kOwnerBytesMax) +
-                             " letters, digits and characters of ._-/, not '" + owner + "'");
+    root.Refuse("owner", std::format("owner must be 1 to {} letters, digits and characters of ._-/, not '{}'",
+                                     kOwnerBytesMax, owner));
   }
   if (!identity.owner.empty() && identity.owner != owner)
-    root.Refuse("owner", "owner is '" + owner + "', but '" + identity.owner + "' in another file of the folder");
+    root.Refuse("owner", std::format("owner is '{}', but '{}' in another file of the folder", owner, identity.owner));
   identity.owner = owner;
 }
 
@@ -71,7 +72,7 @@ std::string ImpliedOwner(const std::filesystem::path& path, const std::vector<st
   std::string list;
   for (const std::string& prefix : std::set(prefixes.begin(), prefixes.end()))
     list += (list.empty() ? "\"" : ", \"") + prefix + "\"";
-  return path.filename().string() + " [" + (list.size() <= kListBytesMax ? list : ChecksumText(list)) + "]";
+  return std::format("{} [{}]", path.filename().string(), list.size() <= kListBytesMax ? list : ChecksumText(list));
 }
 
 }  // namespace
@@ -91,8 +92,8 @@ void WarnOfPatterns(const std::vector<std::string>& prefixes) {
   for (const std::string& prefix : prefixes) {
     const size_t wildcard = prefix.find_first_of("*?");
     if (wildcard == std::string::npos) continue;
-    Warn("the prefix '" + prefix + "' is no pattern, and matches only names with a '" + prefix[wildcard] +
-         "'; did you mean '" + prefix.substr(0, wildcard) + "'?");
+    Warn(std::format("the prefix '{}' is no pattern, and matches only names with a '{}'; did you mean '{}'?", prefix,
+                     prefix[wildcard], prefix.substr(0, wildcard)));
   }
 }
 

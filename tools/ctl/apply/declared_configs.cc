@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/apply/declared_configs.h"
 
+#include <format>
+
 #include "kernel/config/node_value.h"
 #include "kernel/metadata/config_value.h"
 #include "tools/ctl/quantities.h"
@@ -46,8 +48,8 @@ void PlanConfigs(const Entry& entry, const ConfigHolder& holder, const ConfigVal
   if (changes.empty()) return;
   std::string detail;
   for (const auto& [name, value] : changes)
-    detail += (detail.empty() ? "" : ", ") + name + " " + (current.contains(name) ? current.at(name) : "(default)") +
-              " -> " + value.value_or("(default)");
+    detail += std::format("{}{} {} -> {}", detail.empty() ? "" : ", ", name,
+                          current.contains(name) ? current.at(name) : "(default)", value.value_or("(default)"));
   entry.FlatTable("configs").Blame(
       "", [&] { AlterConfigs(plan.globals(), holder.type, holder.name, changes, /*validate_only=*/true); });
   plan.Add(Plan::Verb::kChange, holder.object.label, detail,
@@ -60,7 +62,7 @@ void PruneConfigs(const ConfigHolder& holder, const ConfigValues& current, Plan&
   std::string detail;
   for (const auto& [name, value] : current) {
     resets[name] = std::nullopt;
-    detail += (detail.empty() ? "" : ", ") + name + " " + value;
+    detail += std::format("{}{} {}", detail.empty() ? "" : ", ", name, value);
   }
   plan.Attempt([&] { AlterConfigs(plan.globals(), holder.type, holder.name, resets, /*validate_only=*/true); });
   plan.Add(Plan::Verb::kDelete, holder.object.label, detail,

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <format>
 
 #include "kernel/config/nearest.h"
 #include "kernel/config/node_value.h"
@@ -34,7 +35,7 @@ std::string AsUtf8(const std::string& file, std::string bytes) {
 
 std::string TomlString(const std::string& text) {
   if (const Status valid = config::CheckText(text); !valid.ok())
-    throw Failure(kFailed, "'" + text + "' cannot be exported: it " + valid.error().message);
+    throw Failure(kFailed, std::format("'{}' cannot be exported: it {}", text, valid.error().message));
   return config::QuoteToml(text);
 }
 
@@ -65,7 +66,7 @@ const config::Node& Entry::Require(const std::string& key) const {
 template <class T>
 T Entry::As(const std::string& key, const config::Node& node, const char* expected) const {
   if (!std::holds_alternative<T>(node.value))
-    Refuse(key, key + " must be " + expected + ", not " + std::string(node.TypeName()));
+    Refuse(key, std::format("{} must be {}, not {}", key, expected, node.TypeName()));
   return std::get<T>(node.value);
 }
 
@@ -79,7 +80,7 @@ void Entry::AllowOnly(const std::vector<std::string>& keys) const {
   Faults faults;
   for (const std::string& key : Keys()) {
     if (std::ranges::count(keys, key) != 0) continue;
-    faults.Collect([&] { Refuse(key, "unknown key '" + key + "'" + config::Suggestion(key, keys)); });
+    faults.Collect([&] { Refuse(key, std::format("unknown key '{}'{}", key, config::Suggestion(key, keys))); });
   }
   faults.ThrowIfAny();
 }
@@ -114,7 +115,7 @@ std::optional<int32_t> Entry::Count(const std::string& key, int32_t max) const {
   int32_t count = 0;
   if (std::from_chars(text.data(), text.data() + text.size(), count).ptr != text.data() + text.size() || count < 1 ||
       count > max)
-    Refuse(key, key + " must be a whole number from 1 to " + std::to_string(max) + ", not " + text);
+    Refuse(key, std::format("{} must be a whole number from 1 to {}, not {}", key, max, text));
   return count;
 }
 
@@ -129,7 +130,7 @@ std::vector<std::string> Entry::Strings(const std::string& key) const {
 std::vector<Entry> Entry::Tables(const std::string& key) const {
   const config::Node& list = Require(key);
   if (!list.IsArray() || !std::ranges::all_of(list.children, &config::Node::IsTable))
-    Refuse(key, key + " must be a list of tables; begin each with [[" + key + "]]");
+    Refuse(key, std::format("{} must be a list of tables; begin each with [[{}]]", key, key));
   std::vector<Entry> entries;
   for (const config::Node& table : list.children) entries.push_back({file_, table});
   return entries;
@@ -141,7 +142,7 @@ void Entry::AddLeaves(const std::string& prefix, const config::Node& table) {
     if (child.IsTable()) {
       AddLeaves(key + ".", child);
     } else {
-      if (Has(key)) Refuse(key, key + " is also set in line " + std::to_string(child.line));
+      if (Has(key)) Refuse(key, std::format("{} is also set in line {}", key, child.line));
       node_.children.emplace_back(child).name = key;
     }
   }
@@ -157,7 +158,7 @@ Entry Entry::FlatTable(const std::string& key) const {
 
 std::string Entry::Place(const std::string& key) const {
   const config::Node* const node = Find(key);
-  return file_ + ":" + std::to_string(node != nullptr ? node->line : node_.line);
+  return std::format("{}:{}", file_, node != nullptr ? node->line : node_.line);
 }
 
 void Entry::Refuse(const std::string& key, const std::string& problem) const {
@@ -184,13 +185,13 @@ std::string DecimalText(double number) {
 }
 
 std::string TomlLine(const std::string& key, const std::string& value) {
-  return key + " = " + TomlString(value) + "\n";
+  return std::format("{} = {}\n", key, TomlString(value));
 }
 
 std::string TomlLine(const std::string& key, const std::vector<std::string>& values) {
   std::string list;
   for (const std::string& value : values) list += (list.empty() ? "" : ", ") + TomlString(value);
-  return key + " = [" + list + "]\n";
+  return std::format("{} = [{}]\n", key, list);
 }
 
 }  // namespace chronik::ctl

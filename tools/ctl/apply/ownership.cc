@@ -2,6 +2,7 @@
 #include "tools/ctl/apply/ownership.h"
 
 #include <algorithm>
+#include <format>
 #include <vector>
 
 #include "kernel/metadata/owners.h"
@@ -79,8 +80,8 @@ void Ownership::Record() {
   keys.reserve(claims_.size());
   for (const auto& [key, label] : claims_) keys.push_back(key);
   for (const std::string& key : WriteOwners(globals_, keys, StoredName())) {
-    Warn("the owner of " + claims_[key] + " is not recorded: this needs " +
-         (metadata::IsOwnerOfAccess(key) ? "alter on the cluster" : "alter_configs"));
+    Warn(std::format("the owner of {} is not recorded: this needs {}", claims_[key],
+                     metadata::IsOwnerOfAccess(key) ? "alter on the cluster" : "alter_configs"));
     claims_.erase(key);
   }
 }

@@ -2,6 +2,7 @@
 #include "tools/ctl/apply/plan.h"
 
 #include <algorithm>
+#include <format>
 #include <iostream>
 #include <utility>
 
@@ -19,7 +20,7 @@ namespace {
 using Holder = Ownership::Holder;
 
 std::string Counted(size_t count, const std::string& noun) {
-  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+  return std::format("{} {}{}", count, noun, count == 1 ? "" : "s");
 }
 
 }  // namespace
@@ -47,7 +48,7 @@ void Plan::Claim(const ManagedObject& object) {
   if (holder == Holder::kUnknown) {
     Note(object.label + " is not taken over, because " + reason);
   } else if (holder == Holder::kOtherFile && !options_.adopt) {
-    Note(object.label + " is not this file's, because " + reason + "; --adopt takes it over");
+    Note(std::format("{} is not this file's, because {}; --adopt takes it over", object.label, reason));
   } else {
     ownership_.Claim(object);
   }
@@ -61,8 +62,10 @@ bool Plan::Concerns(const ManagedObject& object) {
 bool Plan::Revokes(const ManagedObject& object) {
   const std::string doubt = DoubtAbout(object);
   if (doubt.empty() || options_.prune || options_.adopt) return true;
-  NoteKeptRight(object, object.label + " is not in the file, but stays, because " + doubt +
-                            "; --adopt deletes it. Give each file its own `owner`");
+  NoteKeptRight(
+      object,
+      std::format("{} is not in the file, but stays, because {}; --adopt deletes it. Give each file its own `owner`",
+                  object.label, doubt));
   return false;
 }
 
@@ -71,9 +74,11 @@ bool Plan::Revokes(const ManagedObject& object) {
 bool Plan::RevokesFormer(const ManagedObject& object, const std::string& doubt) {
   const bool covered = scope_.Covers(object.name) && absent_section_.empty();
   if (options_.prune && (covered || options_.adopt)) return true;
-  NoteKeptRight(object, object.label + " is not in the file, and " + doubt + "; " +
-                            (covered ? "--prune" : "--prune --adopt") +
-                            " deletes it. If it is another file's, give each file its own `owner`");
+  NoteKeptRight(
+      object,
+      std::format(
+          "{} is not in the file, and {}; {} deletes it. If it is another file's, give each file its own `owner`",
+          object.label, doubt, covered ? "--prune" : "--prune --adopt"));
   return false;
 }
 
@@ -89,7 +94,8 @@ bool Plan::Prunes(const ManagedObject& object) {
   const auto [holder, reason] = ownership_.Of(object.key);
   const std::string stays = object.label + " is no longer in the file, but stays";
   if (!absent_section_.empty()) {
-    if (holder == Holder::kThisFile) NoteDrift(stays + "; --prune needs `" + absent_section_ + " = []` at the top");
+    if (holder == Holder::kThisFile)
+      NoteDrift(std::format("{}; --prune needs `{} = []` at the top", stays, absent_section_));
   } else if (holder == Holder::kOtherFile) {
     NoteSpared(object, reason);
   } else if (holder == Holder::kUnknown) {
@@ -174,8 +180,9 @@ void Plan::RequireAlterCluster(const std::string& object) {
 
 void Plan::Add(Verb verb, const std::string& object, const std::string& detail, std::function<void()> run) {
   if (verb == Verb::kChange && foreign_.contains(object) && !options_.adopt) {
-    throw Failure(kFailed, "the file would change " + object + " (" + detail + "), but " + foreign_.at(object) +
-                               "; remove that from the file, or add --adopt");
+    throw Failure(
+        kFailed, std::format("the file would change {} ({}), but {}; remove that from the file, or add --adopt", object,
+                             detail, foreign_.at(object)));
   }
   steps_.push_back({verb, object, detail, std::move(run)});
 }
@@ -187,7 +194,7 @@ void Plan::CancelDeletion(const std::string& object) {
 std::string Plan::Id() const {
   std::string text;
   for (const Step& step : steps_)
-    text += std::to_string(static_cast<int>(step.verb)) + "\n" + step.object + "\n" + step.detail + "\n";
+    text += std::format("{}\n{}\n{}\n", static_cast<int>(step.verb), step.object, step.detail);
   for (const auto& [key, label] : ownership_.claims()) text += key + "\n";
   return ChecksumText(text);
 }
@@ -222,16 +229,17 @@ void Plan::RunSteps(Json::Value& done) {
     try {
       if (options_.execute) step.run();
     } catch (const Failure& failure) {
-      throw Failure(failure.code, "cannot " + action + " " + step.object + ": " + failure.what() + "\n" +
-                                      std::to_string(done.size()) + " of " + Counted(steps_.size(), "change") +
-                                      " made; apply the file again to continue");
+      throw Failure(failure.code,
+                    std::format("cannot {} {}: {}\n{} of {} made; apply the file again to continue", action,
+                                step.object, failure.what(), done.size(), Counted(steps_.size(), "change")));
     }
     Json::Value& one = done.append(Json::Value());
     one["action"] = action;
     one["object"] = step.object;
     one["detail"] = step.detail;
     if (!globals_.json())
-      std::cout << Printable(action + " " + step.object + (step.detail.empty() ? "" : ": " + step.detail)) << std::endl;
+      std::cout << Printable(std::format("{} {}{}", action, step.object, step.detail.empty() ? "" : ": " + step.detail))
+                << std::endl;
   }
   if (!recorded) RecordOwners();
 }
@@ -243,9 +251,9 @@ int Plan::Finish() {
   for (const Verb verb : {Verb::kDelete, Verb::kDeleteAcl})
     std::ranges::reverse(std::ranges::equal_range(steps_, verb, {}, stage));
   if (options_.plan_id && *options_.plan_id != Id()) {
-    throw Failure(kFailed,
-                  "the plan is " + Id() + ", not '" + *options_.plan_id +
-                      "': the file, the options or the cluster have changed; read the plan again, without --execute");
+    throw Failure(kFailed, std::format("the plan is {}, not '{}': the file, the options or the cluster have changed; "
+                                       "read the plan again, without --execute",
+                                       Id(), *options_.plan_id));
   }
   const bool drift = !steps_.empty() || drifts_ > 0;
   Json::Value out;
@@ -263,8 +271,8 @@ int Plan::Finish() {
   revocations_.Await(globals_);
   PrintOutcome(globals_, out, Summary());
   if (options_.execute && !kept_rights_.empty()) {
-    throw Failure(kFailed, "the file has dropped " + Counted(kept_rights_.size(), "right") +
-                               " that did not end: " + kept_rights_.front());
+    throw Failure(kFailed, std::format("the file has dropped {} that did not end: {}",
+                                       Counted(kept_rights_.size(), "right"), kept_rights_.front()));
   }
   if (options_.check && drift) return kDrift;
   return kOk;

@@ -4,6 +4,7 @@
 
 #include <json/value.h>
 
+#include <format>
 #include <functional>
 #include <map>
 #include <optional>
@@ -120,7 +121,9 @@ class Plan {
   std::optional<bool> may_alter_cluster_;
 };
 
-inline std::string ObjectName(const std::string& noun, const std::string& name) { return noun + " '" + name + "'"; }
+inline std::string ObjectName(const std::string& noun, const std::string& name) {
+  return std::format("{} '{}'", noun, name);
+}
 
 // Reads Kafka's bit field of authorized operations.
 inline bool IsAuthorized(int32_t operations, metadata::AclOperation operation) {

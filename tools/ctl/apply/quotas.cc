@@ -2,6 +2,7 @@
 // The [[quotas]] of a cluster file.
 #include <algorithm>
 #include <array>
+#include <format>
 
 #include "kernel/metadata/owners.h"
 #include "kernel/protocol/generated/alter_client_quotas.h"
@@ -68,7 +69,8 @@ std::vector<std::string> ExportQuotas(const Globals& globals, const NameScope& s
     for (const auto& [type, name] : entity)
       lines += name ? TomlLine(EntityKey(type), *name) : "default_" + EntityKey(type) + " = true\n";
     for (const auto& [key, value] : values)
-      lines += value < kTomlIntegerMax ? key + " = " + DecimalText(value) + "\n" : TomlLine(key, DecimalText(value));
+      lines += value < kTomlIntegerMax ? std::format("{} = {}\n", key, DecimalText(value))
+                                       : TomlLine(key, DecimalText(value));
   }
   return entries;
 }
@@ -110,7 +112,7 @@ void PlanQuota(const QuotaEntity& entity, const QuotaValues& current, const Quot
     if (remove && !wanted.empty() && !plan.Resets(ManagedQuota(entity), key + "=" + before)) continue;
     if (before != after) {
       change.ops.push_back({key, remove ? 0 : wanted.at(key), remove});
-      detail += (detail.empty() ? "" : ", ") + key + " " + before + " -> " + after;
+      detail += std::format("{}{} {} -> {}", detail.empty() ? "" : ", ", key, before, after);
     }
   }
   if (change.ops.empty()) return;

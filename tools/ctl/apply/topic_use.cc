@@ -2,6 +2,7 @@
 #include "tools/ctl/apply/topic_use.h"
 
 #include <chrono>
+#include <format>
 
 #include "kernel/protocol/generated/describe_cluster.h"
 #include "tools/ctl/apply/plan.h"
@@ -67,9 +68,9 @@ TopicUses FindWrittenTopics(const Globals& globals, const std::set<std::string>&
   for (const TopicPartition& partition : partitions) {
     const auto& [topic, number] = partition;
     if (!offsets.contains(partition)) {
-      uses.emplace(topic, "its use is unknown: partition " + std::to_string(number) + " does not answer");
+      uses.emplace(topic, std::format("its use is unknown: partition {} does not answer", number));
     } else if (offsets.at(partition) >= 0) {
-      uses[topic] = "it was written in the last " + std::to_string(kLately.count()) + " days";
+      uses[topic] = std::format("it was written in the last {} days", kLately.count());
     }
   }
   return uses;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The [[topics]] of a cluster file.
 #include <algorithm>
+#include <format>
 #include <span>
 
 #include "kernel/config/text.h"
@@ -76,8 +77,8 @@ std::vector<std::string> ExportTopics(const Globals& globals, const NameScope& s
   for (const auto& [name, topic] :
        ReadTopics(globals, [&scope](const std::string& each) { return scope.Covers(each); })) {
     if (topic.linked) continue;
-    entries.push_back(TomlLine("name", name) + "partitions = " + std::to_string(topic.partitions) +
-                      "\nreplication_factor = " + std::to_string(topic.replicas) + "\n" + ExportConfigs(topic.configs));
+    entries.push_back(std::format("{}partitions = {}\nreplication_factor = {}\n{}", TomlLine("name", name),
+                                  topic.partitions, topic.replicas, ExportConfigs(topic.configs)));
   }
   return entries;
 }
@@ -107,7 +108,7 @@ void RefuseCollisions(const std::vector<Entry>& entries, Plan& plan) {
     std::string spelling = name;
     std::ranges::replace(spelling, '.', '_');
     if (!names.emplace(spelling, name).second)
-      entry.Refuse("name", "topic '" + name + "' differs from '" + names.at(spelling) + "' only in '.' and '_'");
+      entry.Refuse("name", std::format("topic '{}' differs from '{}' only in '.' and '_'", name, names.at(spelling)));
   });
 }
 
@@ -125,10 +126,10 @@ void PlanCreations(std::span<const Entry> entries, Plan& plan) {
     });
     plan.Claim(ManagedTopic(result.name));
     const auto count = [](int32_t number) { return number < 0 ? "(default)" : std::to_string(number); };
-    std::string detail =
-        "partitions " + count(topic->num_partitions) + ", replication_factor " + count(topic->replication_factor);
+    std::string detail = std::format("partitions {}, replication_factor {}", count(topic->num_partitions),
+                                     count(topic->replication_factor));
     if (topic->replication_factor == 2 && result.replication_factor == 3) detail += " (the cluster gives it 3)";
-    for (const auto& config : topic->configs) detail += ", " + config.name + " " + *config.value;
+    for (const auto& config : topic->configs) detail += std::format(", {} {}", config.name, *config.value);
     const protocol::CreateTopicsRequest creation{{*topic}, request.timeout_ms};
     plan.Add(Plan::Verb::kCreate, object, detail, [&plan, creation] {
       const auto created = Ask<protocol::CreateTopicsResponse>(plan.globals(), creation).topics.at(0);
@@ -144,8 +145,8 @@ void PlanTopicChange(const Entry& entry, const LiveTopic& live, Plan& plan) {
   const ConfigHolder holder{ManagedTopic(topic.name), ConfigOwner::kTopic, topic.name};
   plan.Claim(holder.object);
   plan.Attempt([&] { PlanConfigs(entry, holder, live.configs, DeclaredConfigs(entry), plan); });
-  const std::string replicas = object + " has replication_factor " + std::to_string(live.replicas) + ", not " +
-                               std::to_string(topic.replication_factor);
+  const std::string replicas =
+      std::format("{} has replication_factor {}, not {}", object, live.replicas, topic.replication_factor);
   if (topic.replication_factor > live.replicas)
     entry.Refuse("replication_factor", replicas + "; raise it with `topic add-replicas`");
   // Datacenters, moves and cluster.raise_two_replicas add replicas, so a surplus is no error.
@@ -156,12 +157,12 @@ void PlanTopicChange(const Entry& entry, const LiveTopic& live, Plan& plan) {
   }
 
   if (topic.num_partitions < 0 || topic.num_partitions == live.partitions) return;
-  const std::string detail =
-      "partitions " + std::to_string(live.partitions) + " -> " + std::to_string(topic.num_partitions);
+  const std::string detail = std::format("partitions {} -> {}", live.partitions, topic.num_partitions);
   if (topic.num_partitions < live.partitions)
-    entry.Refuse("partitions", object + ": " + detail + ": partitions cannot be removed");
+    entry.Refuse("partitions", std::format("{}: {}: partitions cannot be removed", object, detail));
   if (!plan.options().add_partitions)
-    entry.Refuse("partitions", object + ": " + detail + " moves keys to other partitions; --add-partitions allows it");
+    entry.Refuse("partitions",
+                 std::format("{}: {} moves keys to other partitions; --add-partitions allows it", object, detail));
   const auto grow = [&plan, topic, object](bool validate_only) {
     const protocol::CreatePartitionsRequest request{
         {{topic.name, topic.num_partitions, std::nullopt}}, plan.globals().timeout_s * 900, validate_only};

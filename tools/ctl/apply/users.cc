@@ -3,6 +3,7 @@
 #include <chronik/sdk/secret_file.h>
 
 #include <filesystem>
+#include <format>
 
 #include "kernel/metadata/owners.h"
 #include "kernel/security/scram.h"
@@ -53,7 +54,7 @@ bool NeedsNewPassword(const Entry& entry, const std::string& name, std::optional
   if (!entry.Has("password_file")) return false;
   if (plan.options().set_passwords) return true;
   const auto stays = [&](const std::string& reason) {
-    plan.Note("the password of " + ObjectName("user", name) + " is not compared, because " + reason);
+    plan.Note(std::format("the password of {} is not compared, because {}", ObjectName("user", name), reason));
     return false;
   };
   if (!plan.Manages(ManagedUser(name))) return stays("the file does not own the user; --set-passwords sets it");
@@ -74,8 +75,7 @@ void PlanUser(const Entry& entry, const std::set<std::string>& live, std::option
   entry.AllowOnly({"name", "password_file"});
   const std::string name = entry.String("name");
   if (name.empty() || name.size() > security::kMaxUserBytes)
-    entry.Refuse("name", "name must have 1 to " + std::to_string(security::kMaxUserBytes) + " bytes, not " +
-                             std::to_string(name.size()));
+    entry.Refuse("name", std::format("name must have 1 to {} bytes, not {}", security::kMaxUserBytes, name.size()));
   plan.Claim(ManagedUser(name));
   const bool exists = live.contains(name);
   if (exists && !NeedsNewPassword(entry, name, stored, plan)) return;

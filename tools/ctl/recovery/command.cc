@@ -2,6 +2,7 @@
 #include "tools/ctl/recovery/command.h"
 
 #include <filesystem>
+#include <format>
 #include <iostream>
 #include <memory>
 #include <set>
@@ -133,7 +134,7 @@ int Recover(const Line& line, const RecoveryOptions& options) {
   const bool runs = survey.self == recovery::Survey::Self::kRunning;
   for (const int32_t node : lost) {
     if (runs && !survey.absent.contains(node))
-      throw Failure(kUsage, "--lost names node " + std::to_string(node) + ", which runs or is not a member");
+      throw Failure(kUsage, std::format("--lost names node {}, which runs or is not a member", node));
   }
   Json::Value recovered(Json::arrayValue);
   if (runs && options.accept_loss) {

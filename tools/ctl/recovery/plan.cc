@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <map>
 #include <tuple>
 
@@ -18,12 +19,12 @@ constexpr const char* kRestartConsumers =
 constexpr const char* kOtherPlaces =
     "unless a store has set their log aside, or a folder old-copy-N or a disk that is not mounted has it";
 
-std::string NodeName(int32_t node) { return "node " + std::to_string(node); }
+std::string NodeName(int32_t node) { return std::format("node {}", node); }
 
-std::string PartitionName(const std::string& topic, int32_t index) { return topic + "-" + std::to_string(index); }
+std::string PartitionName(const std::string& topic, int32_t index) { return std::format("{}-{}", topic, index); }
 
 std::string PartitionOptions(const std::string& topic, int32_t index) {
-  return "--topic=" + ShellWord(topic) + " --partition " + std::to_string(index);
+  return std::format("--topic={} --partition {}", ShellWord(topic), index);
 }
 
 // The faults that only a repair of the machine ends, and that lose nothing meanwhile.
@@ -71,7 +72,7 @@ Plan StartAbsentNodes(const Survey& survey, const std::set<int32_t>& lost) {
 
 Plan RecoverMetadata(const Copy& copy) {
   if (copy.state != Copy::State::kUsable)
-    return {{}, {"The metadata cannot be recovered on " + NodeName(copy.node) + " now: " + copy.detail}};
+    return {{}, {std::format("The metadata cannot be recovered on {} now: {}", NodeName(copy.node), copy.detail)}};
   return {{{copy.node,
             "Continue from this node's copy of the metadata",
             {"chronikctl cluster recover-metadata --accept-loss"},
@@ -93,7 +94,7 @@ Plan FailOver(const Copy& preview) {
 Plan ReplaceStores(const std::vector<OfflineStore>& stores) {
   Plan plan;
   for (const OfflineStore& store : stores) {
-    const std::string name = "Store '" + store.name + "' of " + NodeName(store.node) + " is " + store.state;
+    const std::string name = std::format("Store '{}' of {} is {}", store.name, NodeName(store.node), store.state);
     const bool is_foreign = store.state == "foreign";
     if (!is_foreign && store.state != "empty" && store.state != "old") {
       plan.notes.push_back(name + ". Repair it first, which loses nothing; see docs/storage.md.");
@@ -116,7 +117,7 @@ Plan ReplaceStores(const std::vector<OfflineStore>& stores) {
 std::string LossWith(const Copy& copy) {
   if (!copy.end_offset) return "the newest records, if only the absent replicas had them";
   if (*copy.end_offset == 0) return std::string("all records, ") + kOtherPlaces;
-  return "records from offset " + std::to_string(*copy.end_offset) + " on, if the lost replicas had any";
+  return std::format("records from offset {} on, if the lost replicas had any", *copy.end_offset);
 }
 
 // Returns whether every copy that the partition may have was compared.
@@ -125,13 +126,15 @@ bool NoteUncompared(const OfflinePartition& partition, const Copy* best, Plan& p
   const size_t before = plan.notes.size();
   for (const Copy& copy : partition.copies) {
     if (copy.state == Copy::State::kUnknown) {
-      plan.notes.push_back("The copy of " + name + " on " + NodeName(copy.node) +
-                           " is not compared. Run `chronikctl recover` there first.");
+      plan.notes.push_back(std::format("The copy of {} on {} is not compared. Run `chronikctl recover` there first.",
+                                       name, NodeName(copy.node)));
     } else if (copy.state == Copy::State::kRefused || best == nullptr) {
-      plan.notes.push_back(name + " cannot be recovered on " + NodeName(copy.node) + " now: " + copy.detail);
+      plan.notes.push_back(std::format("{} cannot be recovered on {} now: {}", name, NodeName(copy.node), copy.detail));
     } else if (&copy == best && copy.archive_unread) {
-      plan.notes.push_back("The archive of " + name + " cannot be read, and may have more. Repair the sink first, or " +
-                           "export those records later with `chronikctl archive set-aside --export`.");
+      plan.notes.push_back(
+          std::format("The archive of {} cannot be read, and may have more. Repair the sink first, or export those "
+                      "records later with `chronikctl archive set-aside --export`.",
+                      name));
     }
   }
   return plan.notes.size() == before;
@@ -155,8 +158,8 @@ Step RecoverPartition(const OfflinePartition& partition, const Copy& best) {
 Step AssignToSelf(const OfflinePartition& partition, int32_t self) {
   return {self,
           "Assign " + PartitionName(partition.topic, partition.index) + ", whose nodes are all lost, to this node",
-          {"chronikctl partitions move " + PartitionOptions(partition.topic, partition.index) + " --replicas " +
-           std::to_string(self)},
+          {std::format("chronikctl partitions move {} --replicas {}",
+                       PartitionOptions(partition.topic, partition.index), self)},
           "the records that its archive lacks, once the next step has recovered it"};
 }
 
@@ -178,7 +181,7 @@ void RecoverTopic(const std::vector<const OfflinePartition*>& partitions, int32_
   if (is_uniform) {
     const std::string& topic = partitions.front()->topic;
     steps = {{steps.front().node,
-              "Continue " + std::to_string(partitions.size()) + " partitions of " + topic + " from this node's copies",
+              std::format("Continue {} partitions of {} from this node's copies", partitions.size(), topic),
               {"chronikctl partitions recover --topic=" + ShellWord(topic) + " --accept-loss"},
               std::string("in each, the records from its END on, if the lost replicas had any, ") + kOtherPlaces}};
   }
@@ -201,20 +204,21 @@ Plan RefillPartitions(const std::vector<SetAsideLog>& logs) {
   std::set<std::string> filled;
   for (const SetAsideLog& log : logs) {
     const std::string name = PartitionName(log.topic, log.index);
-    const std::string dump = "chronikctl --format json log dump --set-aside-in " + ShellWord(log.store) + " " +
-                             PartitionOptions(log.topic, log.index) + " --records";
+    const std::string dump = std::format("chronikctl --format json log dump --set-aside-in {} {} --records",
+                                         ShellWord(log.store), PartitionOptions(log.topic, log.index));
     if (!log.partition_is_empty || !filled.insert(name).second) {
-      plan.notes.push_back("Store '" + log.store + "' of " + NodeName(log.node) + " has set aside a log of " + name +
-                           ". If records are missing, read it on the stopped node: " + dump);
+      plan.notes.push_back(std::format(
+          "Store '{}' of {} has set aside a log of {}. If records are missing, read it on the stopped node: {}",
+          log.store, NodeName(log.node), name, dump));
       continue;
     }
     const std::string file = ShellWord("./" + name.substr(0, kFileStemMax) + ".json");
-    plan.steps.push_back({log.node,
-                          "Fill " + name + " from the log that store '" + log.store + "' has set aside",
-                          {"systemctl stop chronik", dump + " > " + file, "systemctl start chronik",
-                           "chronikctl produce --partition " + std::to_string(log.index) + " --json -- " +
-                               ShellWord(log.topic) + " < " + file},
-                          "the records get new offsets"});
+    plan.steps.push_back(
+        {log.node,
+         std::format("Fill {} from the log that store '{}' has set aside", name, log.store),
+         {"systemctl stop chronik", dump + " > " + file, "systemctl start chronik",
+          std::format("chronikctl produce --partition {} --json -- {} < {}", log.index, ShellWord(log.topic), file)},
+         "the records get new offsets"});
   }
   return plan;
 }
@@ -242,7 +246,7 @@ Plan NextStage(const Survey& survey, const std::set<int32_t>& lost) {
   for (const int32_t node : survey.absent) {
     plan.steps.push_back({survey.node,
                           "Move the replicas of " + NodeName(node) + " to the other nodes",
-                          {"chronikctl cluster decommission " + std::to_string(node)}});
+                          {std::format("chronikctl cluster decommission {}", node)}});
   }
   plan.notes = {"If too few nodes are left for the replicas, add one first: chronikctl cluster add"};
   return plan;
@@ -272,7 +276,7 @@ Plan ChoosePlan(const Survey& survey, const std::set<int32_t>& lost) {
     if (survey.conditions.contains(condition)) plan.notes.emplace_back(repair);
   }
   for (const auto& [node, why] : survey.unasked) {
-    plan.notes.push_back("From here, " + NodeName(node) + " cannot be asked: " + why);
+    plan.notes.push_back(std::format("From here, {} cannot be asked: {}", NodeName(node), why));
     if (is_stuck) plan.steps.push_back({node, "Look at its stores and replicas", {"chronikctl recover"}});
   }
   return plan;

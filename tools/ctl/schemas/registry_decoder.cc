@@ -2,6 +2,7 @@
 // Finds the schema of each record in a registry, and asks once for each id.
 #include <atomic>
 #include <chrono>
+#include <format>
 #include <map>
 #include <memory>
 
@@ -57,7 +58,7 @@ class RegistryDecoder {
     } catch (const schemas::BadSchema& error) {
       known.fault = error.what();
     } catch (const std::runtime_error& error) {
-      throw Failure(kFailed, "schema registry " + url_ + ": " + error.what());
+      throw Failure(kFailed, std::format("schema registry {}: {}", url_, error.what()));
     }
     return known_[id] = std::move(known);
   }

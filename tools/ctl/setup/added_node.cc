@@ -2,6 +2,7 @@
 #include "tools/ctl/setup/added_node.h"
 
 #include <chrono>
+#include <format>
 #include <utility>
 
 #include "tools/client/kafka_connection.h"
@@ -41,10 +42,10 @@ void CheckAuthorityOfCluster(const Globals& globals, const ClusterFolder& folder
   const client::KafkaConnection connection(address, client,
                                            std::chrono::steady_clock::now() + std::chrono::seconds(globals.timeout_s));
 } catch (const client::UntrustedCertificate&) {
-  throw Failure(kUsage, folder.AuthorityPath().string() + " has not signed the certificate of " + address +
-                            "; is that the folder of another cluster?");
+  throw Failure(kUsage, std::format("{} has not signed the certificate of {}; is that the folder of another cluster?",
+                                    folder.AuthorityPath().string(), address));
 } catch (const Failure& failure) {
-  Warn("cannot tell whether --from names the folder of this cluster: " + address + ": " + failure.what());
+  Warn(std::format("cannot tell whether --from names the folder of this cluster: {}: {}", address, failure.what()));
 }
 
 }  // namespace

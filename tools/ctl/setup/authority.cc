@@ -7,6 +7,7 @@
 #include <openssl/x509v3.h>
 
 #include <array>
+#include <format>
 
 #include "kernel/security/crypto.h"
 #include "tools/ctl/command.h"
@@ -18,7 +19,7 @@ void CheckOpenSsl(bool succeeded, const std::string& step) {
   if (succeeded) return;
   std::array<char, 256> why{};
   ERR_error_string_n(ERR_get_error(), why.data(), why.size());
-  throw Failure(kFailed, "OpenSSL cannot " + step + ": " + why.data());
+  throw Failure(kFailed, std::format("OpenSSL cannot {}: {}", step, why.data()));
 }
 
 std::shared_ptr<EVP_PKEY> NewKey() {

@@ -3,6 +3,7 @@
 
 #include <chronik/sdk/secret_file.h>
 
+#include <format>
 #include <utility>
 
 #include "kernel/config/node_value.h"
@@ -52,7 +53,7 @@ PrivateFile ClusterFolder::Installer(const config::Peer& node, NodeFiles files) 
                                              {kNodeCertificateName, own.certificate},
                                              {kNodeKeyName, own.key},
                                              {kClusterSecretName, secret_}});
-  return {path_ / ("node-" + std::to_string(node.id) + ".sh"), InstallerScript(node, files)};
+  return {path_ / (std::format("node-{}.sh", node.id)), InstallerScript(node, files)};
 }
 
 std::string InstalledPath(const std::string& name) { return kPackagedConfigFolder + ("/" + name); }

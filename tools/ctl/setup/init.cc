@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <format>
 #include <memory>
 
 #include "kernel/base/printable.h"
@@ -36,9 +37,9 @@ void CheckPlainName(const std::string& subject, const std::string& name) {
   const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.'; };
   if (name.empty() || std::isalnum(static_cast<unsigned char>(name.front())) == 0 ||
       !std::ranges::all_of(name, is_plain)) {
-    throw Failure(
-        kUsage,
-        subject + " must begin with a letter or a digit, and have only those, '-', '_' and '.', not '" + name + "'");
+    throw Failure(kUsage,
+                  std::format("{} must begin with a letter or a digit, and have only those, '-', '_' and '.', not '{}'",
+                              subject, name));
   }
 }
 
@@ -59,12 +60,11 @@ std::string CheckedHost(const std::string& host) {
 
 std::vector<config::Peer> InitialNodes(const InitOptions& options) {
   if (!options.racks.empty() && options.racks.size() != options.hosts.size()) {
-    throw Failure(kUsage, "--racks has " + std::to_string(options.racks.size()) + " names for " +
-                              std::to_string(options.hosts.size()) + " hosts");
+    throw Failure(kUsage, std::format("--racks has {} names for {} hosts", options.racks.size(), options.hosts.size()));
   }
   const int rpc_port = options.rpc_port != 0 ? options.rpc_port : options.port + config::kRpcPortDistance;
   if (rpc_port > UINT16_MAX || rpc_port == options.port)
-    throw Failure(kUsage, "--rpc-port must be a port other than --port, not " + std::to_string(rpc_port));
+    throw Failure(kUsage, std::format("--rpc-port must be a port other than --port, not {}", rpc_port));
   std::vector<config::Peer> nodes;
   for (const std::string& given : options.hosts) {
     config::Peer node;
@@ -78,8 +78,9 @@ std::vector<config::Peer> InitialNodes(const InitOptions& options) {
     if (std::ranges::count(nodes, node.address, &config::Peer::address) != 0)
       throw Failure(kUsage, "the host " + given + " is given twice");
     if (!nodes.empty() && nodes.front().address.IsLoopback() != node.address.IsLoopback())
-      throw Failure(kUsage, "the hosts " + options.hosts.front() + " and " + given +
-                                " cannot reach each other, because one is a loopback address");
+      throw Failure(kUsage,
+                    std::format("the hosts {} and {} cannot reach each other, because one is a loopback address",
+                                options.hosts.front(), given));
     nodes.push_back(std::move(node));
   }
   return nodes;
@@ -90,12 +91,12 @@ std::string InitialConfig(const std::vector<config::Peer>& nodes, const config::
   std::string text = "# Written by `chronikctl cluster init`. See chronik.toml(5).\n";
   text += "[broker]\ndata_dir = " + QuoteToml(kPackagedDataFolder) + "\n";
   text += SecureListenerLine(node) + OtherPortLines(node);
-  text += "\n[cluster]\nenabled = true\nnode_id = " + std::to_string(node.id) + "\n";
+  text += std::format("\n[cluster]\nenabled = true\nnode_id = {}\n", node.id);
   text += "\n[cluster.peers]\nnodes = " + config::FormatPeers(nodes) + "\n";
   text += "\n[plugins.transport]\ntls = \"required\"\n";
   text += "secret_file = " + QuoteToml(InstalledPath(kClusterSecretName)) + "\n";
   text += "\n[security]\nauthorization = true\nsuper_users = [" + QuoteToml("User:" + user) + "]\n";
-  return text + "first_user_file = " + QuoteToml(InstalledPath(kFirstUserName)) + "\n";
+  return std::format("{}first_user_file = {}\n", text, QuoteToml(InstalledPath(kFirstUserName)));
 }
 
 // The profile has its own copy of the CA's certificate, so that the cluster's folder can be locked away.
@@ -137,8 +138,8 @@ int InitCluster(const Globals& globals, const InitOptions& options) {
   out["folder"] = path.string();
   out["profile"] = profile;
   out["profile_file"] = profile_path.string();
-  std::string text = "wrote the folder " + Printable(path.string()) + " and the profile " +
-                     Printable(profile_path.string()) + "; now run:\n";
+  std::string text = std::format("wrote the folder {} and the profile {}; now run:\n", Printable(path.string()),
+                                 Printable(profile_path.string()));
   for (const config::Peer& node : nodes) {
     files.push_back(folder.Installer(node, {InitialConfig(nodes, node, options.user), {{kFirstUserName, hashes}}}));
     Json::Value& one = out["nodes"].append(Json::Value());
@@ -148,7 +149,8 @@ int InitCluster(const Globals& globals, const InitOptions& options) {
     text += "  " + InstallCommand(node, files.back().path) + "\n";
   }
   WritePrivateFiles(files);
-  return PrintOutcome(globals, out, text + "  chronikctl --profile " + ShellWord(profile) + " cluster check --wait");
+  return PrintOutcome(globals, out,
+                      std::format("{}  chronikctl --profile {} cluster check --wait", text, ShellWord(profile)));
 }
 
 }  // namespace

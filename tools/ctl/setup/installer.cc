@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/setup/installer.h"
 
+#include <format>
 #include <string_view>
 
 #include "kernel/base/shell_word.h"
@@ -92,13 +93,13 @@ main "$@"
 
 // No line of a config, of PEM or of base64 equals the delimiter.
 std::string HereDocument(const std::string& command, const std::string& text) {
-  return "  " + command + " <<'END OF FILE'\n" + text + "END OF FILE\n";
+  return std::format("  {} <<'END OF FILE'\n{}END OF FILE\n", command, text);
 }
 
 }  // namespace
 
 std::string InstallCommand(const config::Peer& node, const std::string& script) {
-  return "ssh " + ShellWord("root@" + node.address.host) + " sh < " + ShellWord(script);
+  return std::format("ssh {} sh < {}", ShellWord("root@" + node.address.host), ShellWord(script));
 }
 
 std::string InstallerScript(const config::Peer& node, const NodeFiles& files) {
@@ -114,7 +115,7 @@ std::string InstallerScript(const config::Peer& node, const NodeFiles& files) {
   script += "# On a machine with the package, this installs the files and starts the service:\n";
   script += "#   " + InstallCommand(node, "node-" + id + ".sh") + "\n";
   script += "# With a folder as its argument, it only writes the files there.\n";
-  script += "set -eu\nnode=" + id + "\nhost='" + node.address.host + "'\nnames='" + names + "'\n\n";
+  script += std::format("set -eu\nnode={}\nhost='{}'\nnames='{}'\n\n", id, node.address.host, names);
   script += "config() {\n" + HereDocument("cat", files.config) + "}\n\n";
   script += "write_credentials() {\n" + credentials + "}\n";
   return script.append(kInstallerSteps);

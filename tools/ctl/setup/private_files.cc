@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <format>
 #include <string_view>
 #include <system_error>
 
@@ -18,7 +19,7 @@ using CreatedPaths = std::vector<std::filesystem::path>;
 
 [[noreturn]] void ThrowNotWritten(const std::filesystem::path& path, int error) {
   if (error == EEXIST) throw Failure(kFailed, path.string() + " exists; nothing is written");
-  throw Failure(kFailed, "cannot write " + path.string() + ": " + std::system_category().message(error));
+  throw Failure(kFailed, std::format("cannot write {}: {}", path.string(), std::system_category().message(error)));
 }
 
 void CreatePrivateFolder(const std::filesystem::path& folder, CreatedPaths& created) {
