@@ -8,6 +8,16 @@ if(NOT CMAKE_CXX_COMPILER AND NOT CMAKE_C_COMPILER AND NOT CMAKE_TOOLCHAIN_FILE 
   endif()
 endif()
 
+# By itself, clang finds only a GCC below /usr.
+if("${CMAKE_CXX_COMPILER}$ENV{CXX}" STREQUAL "clang++-22" AND NOT CMAKE_SYSROOT)
+  execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE _chronik_libgcc OUTPUT_STRIP_TRAILING_WHITESPACE)
+  if(_chronik_libgcc)
+    file(REAL_PATH ${_chronik_libgcc} _chronik_libgcc)
+    cmake_path(GET _chronik_libgcc PARENT_PATH _chronik_gcc)
+    set(CMAKE_CXX_FLAGS_INIT --gcc-install-dir=${_chronik_gcc})
+  endif()
+endif()
+
 # A build directory keeps its compiler. By this digest, tools/refresh_build.py sees that the choice above has changed.
 file(SHA256 ${CMAKE_CURRENT_LIST_FILE} _chronik_choice)
 set(CHRONIK_COMPILER_CHOICE ${_chronik_choice} CACHE STRING "The digest of cmake/Compiler.cmake when the compiler was chosen")
@@ -22,7 +32,9 @@ function(chronik_require_libstdcxx release)
                         "`tools/dev --conda build` takes the toolchain from conda-forge.")
   endif()
   # The system's loader may know only an older copy of the library. Plugins may have no search path, and use the program's copy.
-  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libstdc++.so OUTPUT_VARIABLE library OUTPUT_STRIP_TRAILING_WHITESPACE)
+  separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS}")
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} ${flags} -print-file-name=libstdc++.so
+                  OUTPUT_VARIABLE library OUTPUT_STRIP_TRAILING_WHITESPACE)
   file(REAL_PATH ${library} library)
   cmake_path(GET library PARENT_PATH folder)
   set(CMAKE_EXE_LINKER_FLAGS "${CMAKE_EXE_LINKER_FLAGS} -Wl,-rpath,${folder}" PARENT_SCOPE)

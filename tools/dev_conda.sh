@@ -20,10 +20,16 @@ is_recent_debian() {
     ! grep -qxE '([0-9]|1[01])(\..*)?|(stretch|buster|bullseye|bookworm)/sid' /etc/debian_version
 }
 
-# CMake checks the versions of the compiler and the libraries.
+# No release of Debian has these versions, so they cannot come from apt. The presets name the oldest CMake.
+has_toolchain() {
+  [[ $(g++ -dumpversion 2>/dev/null | cut -d . -f 1) -ge 16 ]] && cmake --list-presets &>/dev/null &&
+    "$PYTHON" -c 'import ensurepip' 2>/dev/null
+}
+
+# CMake checks the versions of the libraries.
 system_can_build() {
   local probe status=0
-  command -v cmake >/dev/null && command -v ninja >/dev/null && command -v kcat >/dev/null || return 1
+  command -v ninja >/dev/null && command -v kcat >/dev/null || return 1
   probe=$(mktemp -d)
   cmake --preset run -B "$probe" >/dev/null 2>&1 || status=1
   rm -rf "$probe"
@@ -38,6 +44,8 @@ reason_for_conda() {
     echo "This build does not use the system's packages"
   elif grep -qsF "$(conda_home)/" "$BUILD/CMakeCache.txt"; then
     echo "$BUILD was built without the system's packages"
+  elif ! has_toolchain; then
+    echo "This system lacks GCC 16, CMake 4.4 or $PYTHON, and its packages will not do"
   elif ! is_recent_debian; then
     system_can_build || echo "This system's packages are missing or too old"
   elif [[ $EUID -ne 0 && -n $(missing_packages "$@") && -n $(conda_program) ]] && ! command -v sudo >/dev/null; then
@@ -97,10 +105,10 @@ enter_conda_environment() { # reason
 # Prints the options of CMake for the origin of the packages, one a line.
 options_for_packages() {
   local configured
-  configured=$(grep -so "^CHRONIK_PYTHON:FILEPATH=$(conda_home)/[^/]*" "$BUILD/CMakeCache.txt" || true)
+  configured=$(grep -so "^CMAKE_PREFIX_PATH:PATH=$(conda_home)/.*" "$BUILD/CMakeCache.txt" || true)
   [[ ${configured#*=} == "$CONDA_ENVIRONMENT" ]] || echo --fresh
   if [[ -n $CONDA_ENVIRONMENT ]]; then
-    printf '%s\n' "-DCHRONIK_PYTHON:FILEPATH=$CONDA_ENVIRONMENT/bin/python3" "-DCMAKE_IGNORE_PREFIX_PATH=/;/usr;/usr/local"
+    printf '%s\n' "-DCMAKE_PREFIX_PATH:PATH=$CONDA_ENVIRONMENT" "-DCMAKE_IGNORE_PREFIX_PATH=/;/usr;/usr/local"
     # A plugin may have no search path of its own. A program's RPATH, unlike a RUNPATH, applies to its plugins too.
     echo "-DCMAKE_EXE_LINKER_FLAGS=$LDFLAGS -Wl,--disable-new-dtags,-rpath,$CONDA_ENVIRONMENT/lib"
   elif [[ -n ${CONDA_PREFIX:-} ]] && command -v dpkg-query >/dev/null; then

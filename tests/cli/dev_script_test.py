@@ -14,7 +14,7 @@ import unittest
 from chronik_process import BUILD, free_ports, wait_until
 from peer_programs import SOURCE
 
-PROJECT = """cmake_minimum_required(VERSION 3.25)
+PROJECT = """cmake_minimum_required(VERSION 4.4)
 project(stand_in C)
 add_executable(probe probe.c)
 target_include_directories(probe SYSTEM PRIVATE "{system}")
@@ -36,7 +36,6 @@ echo "$@" >>"$HOME/micromamba.log"
 mkdir -p "$4/bin"
 printf '#!/bin/sh\\nexec cc -DCOMPILER=30 "$@"\\n' >"$4/bin/clang"
 chmod +x "$4/bin/clang"
-touch "$4/bin/python3"
 """
 
 
@@ -44,12 +43,13 @@ class DevScript(unittest.TestCase):
     def setUp(self):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.clone, self.system = self.root / "my clone", self.root / "system"
-        for folder in (self.clone / "tools", self.system):
+        for folder in (self.clone / "tools", self.clone / "tests", self.system):
             folder.mkdir(parents=True)
         for name in ("CMakePresets.json", "tools/dev", "tools/dev_conda.sh", "tools/dev_environment.sh", "tools/dev_packaging.sh",
-                     "tools/conda-packages.txt", "tools/refresh_build.py", "tools/count_tests.py"):
+                     "tools/conda-packages.txt", "tools/refresh_build.py", "tools/count_tests.py", ".python-version"):
             shutil.copy(SOURCE / name, self.clone / name)
         (self.clone / "tools/packages.txt").write_text("# [run]\n# [build]\n# [test]\n")
+        (self.clone / "tests/requirements.txt").touch()
         (self.clone / "CMakeLists.txt").write_text(PROJECT.format(system=self.system, build=BUILD))
         (self.clone / "probe.c").write_text("#include <x.h>\nint main(void) { return HEADER + COMPILER; }\n")
         self.install("libx.so.1", "")
@@ -132,6 +132,21 @@ class DevScript(unittest.TestCase):
         self.assertEqual(len(calls), 2)
         self.assertRegex(calls[1], r"--override-channels --channel conda-forge .* sysroot_linux-\w+=2.28 ")
         self.assertEqual(built("--system"), (11, False))
+
+    def test_an_old_compiler_leads_to_conda_forge(self):
+        path = self.path_without("g++", "micromamba", "mamba", "conda")
+        (path / "g++").write_text("#!/bin/sh\necho 12\n")
+        (path / "g++").chmod(0o755)
+        self.assertRegex(self.dev("build", code=1, PATH=path), "(?s)lacks GCC 16.*install micromamba")
+
+    def test_a_build_folder_follows_the_projects_toolchain(self):
+        self.dev("build")
+        (self.clone / "cmake").mkdir()
+        shutil.copy(SOURCE / "cmake/Compiler.cmake", self.clone / "cmake")
+        lists = self.clone / "CMakeLists.txt"
+        lists.write_text(lists.read_text().replace("project(", "include(cmake/Compiler.cmake)\nproject("))
+        self.assertIn("toolchain has changed", self.dev("build"))
+        self.assertNotIn("toolchain has changed", self.dev("build"))
 
     def test_a_build_folder_follows_system_upgrades_and_a_move(self):
         def built():
