@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Copies the shared libraries that an installed tree needs into it, with their licenses. Only glibc comes from the machine
-that the tree runs on. The libraries are Debian's, or those of a conda environment."""
+that the tree runs on. The libraries are those of a conda environment."""
 
 import argparse
 import dataclasses
@@ -46,12 +46,6 @@ def libraries_of(binaries: list[pathlib.Path], search_path: str) -> list[pathlib
     if missing := [name for name, path in found.items() if path == "not found"]:
         sys.exit(f"these libraries are missing: {' '.join(missing)}")
     return sorted(pathlib.Path(os.path.normpath(path)) for name, path in found.items() if not GLIBC.fullmatch(name))
-
-
-def debian_packages(libraries: list[pathlib.Path]) -> set[Package]:
-    names = {output("dpkg-query", "--search", f"*/{library.resolve().name}").partition(":")[0] for library in libraries}
-    return {Package(name, output("dpkg-query", "--show", "--showformat=${Version}", name), "see its text",
-                    (pathlib.Path("/usr/share/doc", name, "copyright"),)) for name in names}
 
 
 def conda_license_texts(record: dict[str, Any], prefix: pathlib.Path) -> tuple[pathlib.Path, ...]:
@@ -107,29 +101,26 @@ def newest_glibc_needed(binary: pathlib.Path) -> tuple[int, ...]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("tree", type=pathlib.Path)
-    parser.add_argument("--conda", type=pathlib.Path, metavar="PREFIX", help="the environment that the tree was built with")
-    parser.add_argument("--glibc", metavar="VERSION", help="fails if a file needs a newer one")
+    parser.add_argument("conda", type=pathlib.Path, help="the environment that the tree was built with")
+    parser.add_argument("glibc", help="fails if a file needs a newer version")
     options = parser.parse_args()
     tree: pathlib.Path = options.tree
     programs = sorted(filter(is_elf, (tree / "bin").iterdir()))
     plugins = sorted(tree.glob("lib/chronik/plugins/*.so"))
-    libraries = libraries_of(programs + plugins, f"{options.conda}/lib" if options.conda else "")
-    packages = conda_packages(libraries, options.conda.resolve()) if options.conda else debian_packages(libraries)
-    list_licenses(packages, tree / LICENSES)
+    libraries = libraries_of(programs + plugins, f"{options.conda}/lib")
+    list_licenses(conda_packages(libraries, options.conda.resolve()), tree / LICENSES)
 
     (tree / RUNTIME).mkdir()
     copies = [shutil.copyfile(library, tree / RUNTIME / library.name) for library in libraries]
-    output("strip", "--strip-debug", *programs, *plugins, *copies)
-    if options.conda:
-        for copy in copies:
-            replace_prefix(copy, options.conda)
+    output("strip", "--strip-debug", *copies)
+    for copy in copies:
+        replace_prefix(copy, options.conda)
     # Unlike RUNPATH, a program's RPATH also applies to its plugins and libraries.
     output("patchelf", "--force-rpath", "--set-rpath", f"$ORIGIN/../{RUNTIME}", *programs)
 
-    if options.glibc:
-        oldest = tuple(map(int, options.glibc.split(".")))
-        if too_new := [file.name for file in programs + plugins + copies if newest_glibc_needed(file) > oldest]:
-            sys.exit(f"these files need a glibc after {options.glibc}: {' '.join(too_new)}")
+    oldest = tuple(map(int, options.glibc.split(".")))
+    if too_new := [file.name for file in programs + plugins + copies if newest_glibc_needed(file) > oldest]:
+        sys.exit(f"these files need a glibc after {options.glibc}: {' '.join(too_new)}")
 
 
 if __name__ == "__main__":

@@ -1,16 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
-# Sourced by build.sh and portable/build.sh, whose first arguments are a finished build and the output directory: installs the
-# build as a tree with bin, lib, include and share, and packs it.
+# Sourced by build.sh and portable/build.sh, whose arguments are a finished build of the preset `portable`, the output directory,
+# and the conda environment of the packaging tools: installs the build as a tree that needs only glibc.
 umask 022
 
 source=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 build=$(realpath "$1")
 mkdir -p "$2"
+# shellcheck disable=SC2034  # the callers read it
 out=$(realpath "$2")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 python=$(sed -n 's/^CHRONIK_PYTHON:FILEPATH=//p' "$build/CMakeCache.txt")
+environment=$(sed -n 's/^CMAKE_PREFIX_PATH:PATH=//p' "$build/CMakeCache.txt")
+glibc=$(sed -n 's/^sysroot_PLATFORM=//p' "$source/tools/conda-packages.txt")
+PATH=$environment/bin:$3/bin:$PATH
 
 # The commit's time orders the packages of one version.
 read -r _ release _ revision < <("$build/bin/chronikd" --version | tr -d '()')
@@ -30,15 +34,8 @@ install_tree() { # tree
   mkdir -p "$1/share/chronik-sdk/examples"
   cp -r "$source"/sdk/examples/store_{c,rust} "$1/share/chronik-sdk/examples"
   rm "$1"/share/chronik-sdk/examples/*/CMakeLists.txt  # they need the checkout; each README has the command
-}
-
-# The tree under one directory, which may be unpacked anywhere.
-make_tarball() { # tree
-  local name
-  name=chronik-$version-linux-$(uname -m)
-  mv "$1" "$work/$name"
-  cp -r "$source/LICENSE" "$source/packaging/systemd" "$work/$name"
-  tar -C "$work" --owner=0 --group=0 --mode=go-w --sort=name -czf "$out/$name.tar.gz" "$name"
+  cp "$build"/lib/chronik/optional/{validator_schema,log_rocksdb}.so "$1/lib/chronik/plugins"
+  "$python" -B "$source/packaging/bundle_libraries.py" "$1" "$environment" "$glibc"
 }
 
 # Runs a talkative command, and shows its output only if it fails.

@@ -1,16 +1,13 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 # Makes the tarball, the rpm and the wheel from one tree that needs only glibc. `tools/dev portable` builds first, and calls this.
-# usage: build.sh BUILD_DIRECTORY OUTPUT_DIRECTORY CONDA_PREFIX_OF_THE_BUILD CONDA_PREFIX_OF_THE_PACKAGING_TOOLS
+# usage: build.sh BUILD_DIRECTORY OUTPUT_DIRECTORY CONDA_PREFIX_OF_THE_PACKAGING_TOOLS
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=packaging/tree.sh
 . "$here/../tree.sh"
-environment=$3
-PATH=$environment/bin:$4/bin:$PATH
 tree=$work/tree
-glibc=$(sed -n 's/^sysroot_PLATFORM=//p' "$source/tools/conda-packages.txt")
 
 make_rpm() {
   quietly rpmbuild -bb --define "_topdir $work/rpm" --define "_tmppath $work" --define "_rpmdir $out" \
@@ -33,11 +30,19 @@ make_wheel() {
   quietly wheel pack --dest-dir "$out" "$root"
 }
 
+# The tree under one directory, which may be unpacked anywhere.
+make_tarball() {
+  local name
+  name=chronik-$version-linux-$(uname -m)
+  mv "$tree" "$work/$name"
+  cp -r "$source/LICENSE" "$source/packaging/systemd" "$work/$name"
+  tar -C "$work" --owner=0 --group=0 --mode=go-w --sort=name -czf "$out/$name.tar.gz" "$name"
+}
+
 rm -f "$out"/chronik*.{tar.gz,rpm,whl}
 install_tree "$tree"
-cp "$build"/lib/chronik/optional/{validator_schema,log_rocksdb}.so "$tree/lib/chronik/plugins"
-"$python" -B "$source/packaging/bundle_libraries.py" --conda "$environment" --glibc "$glibc" "$tree"
+find "$tree"/{bin,lib/chronik/plugins} -type f ! -name chronik-cluster-conformance -exec strip --strip-debug {} +
 make_rpm
 make_wheel
-make_tarball "$tree"
+make_tarball
 ls "$out"/chronik*.{tar.gz,rpm,whl}

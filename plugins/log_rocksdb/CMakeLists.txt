@@ -1,5 +1,5 @@
 # A project of its own, which needs only the installed SDK and RocksDB. README.md has the commands.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(log_rocksdb VERSION 1.1.0 LANGUAGES C CXX)
 
 find_package(chronik-sdk 1.3 REQUIRED)
@@ -16,14 +16,3 @@ install(FILES README.md DESTINATION share/doc/chronik-log-rocksdb)
 
 enable_testing()
 add_test(NAME log_rocksdb_check COMMAND ${CHRONIK_PREFIX}/bin/chronik-plugin-check $<TARGET_FILE:log_rocksdb>)
-
-set(CPACK_GENERATOR DEB)
-set(CPACK_PACKAGE_NAME chronik-log-rocksdb)
-set(CPACK_PACKAGE_CONTACT "The chronik authors <maintainers@chronik.example.org>")
-set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "RocksDB log store for the chronik message broker")
-set(CPACK_STRIP_FILES ON)
-set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
-set(CPACK_DEBIAN_PACKAGE_SECTION net)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS chronik)
-set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-include(CPack)

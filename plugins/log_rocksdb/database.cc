@@ -59,6 +59,7 @@ rocksdb::DBOptions DatabaseOptions(uint64_t memtable_bytes) {
 std::vector<rocksdb::ColumnFamilyDescriptor> Families(uint64_t memtable_bytes, std::shared_ptr<BlobMover> mover) {
   rocksdb::BlockBasedTableOptions table;
   table.block_cache = rocksdb::NewLRUCache(memtable_bytes, 0);
+  table.format_version = 5;  // the newest that RocksDB 7.8 reads, so that a node can go back to a build with that one
   table.cache_index_and_filter_blocks = true;
   rocksdb::ColumnFamilyOptions index;
   index.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));

@@ -1,18 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Goal: the Debian packages, the tarball and the image work on a machine that has nothing else of this build.
+"""Goal: the Debian packages and the image work on a machine that has nothing else of this build.
 
-Method: they are installed into a bare Debian 12 root, and the broker serves kcat in a network namespace of its own.
+Method: they are installed into bare roots of Debian 12 and 13, and the broker serves kcat in a network namespace of its own.
 """
 
 import re
-import shlex
 import subprocess
 import unittest
 
 import yaml
-from roots import bare_root, buildah_with_base, isolated, run, serve_from_image, work_folder
+from roots import bare_root, build_packages, buildah_with_base, isolated, run, serve_from_image, work_folder
 
-from chronik_process import BUILD, CHRONIKD
+from chronik_process import CHRONIKD
 from peer_programs import SOURCE, program
 
 
@@ -21,16 +20,20 @@ class Packages(unittest.TestCase):
     def setUpClass(cls):
         program("dh")
         cls.work = work_folder(cls)
-        cls.packages = cls.work / "packages"
-        run(SOURCE / "packaging/build.sh", BUILD, cls.packages)
+        cls.build = build_packages("package")
+        cls.packages = SOURCE / "build/packages"
 
     def test_lintian_has_no_error_and_no_warning(self):
         run(program("lintian"), "--allow-root", "--fail-on", "error,warning", *self.packages.glob("*.deb"))
 
     def test_the_service_is_installed_upgraded_and_removed_and_keeps_its_data(self):
-        root = self.work / "root"
+        for release in ((), ("13", "trixie")):
+            with self.subTest(release):
+                self.check_service(self.work / "-".join(("root", *release)), bare_root(*release))
+
+    def check_service(self, root, archive):
         root.mkdir()
-        run("tar", "-C", root, "-xf", bare_root())
+        run("tar", "-C", root, "-xf", archive)
         run("cp", "-r", self.packages, root / "packages")
         inside = f"mount -t proc proc {root}/proc; inside() {{ DEBIAN_FRONTEND=noninteractive chroot {root} \"$@\"; }}\n"
         install = "inside sh -c 'apt-get install -y --no-install-recommends --reinstall /packages/*.deb'\n"
@@ -53,6 +56,7 @@ class Packages(unittest.TestCase):
         isolated(serve % 3)
         isolated(inside + f"serve 1 chroot --userspec=nobody {root} chronikd --dev")
         self.assertFalse(list(root.glob("tmp/chronik-*")))
+        isolated(inside + "inside chronik-plugin-check /usr/lib/chronik/plugins/log_rocksdb.so")
         self.assertIn("usr/share/doc/chronik/docs/operations.md\n", run("chroot", root, "dpkg", "-L", "chronik"))
 
         completed = isolated(inside + """inside bash -c '. /usr/share/bash-completion/completions/chronikctl
@@ -68,52 +72,13 @@ class Packages(unittest.TestCase):
         self.assertEqual(verified.stdout + verified.stderr, "")
         run("systemd-analyze", "security", "--offline=true", "--threshold=20", copy)
 
-    def test_the_tarball_runs_anywhere_within_the_units_system_calls_and_builds_an_example(self):
-        [archive] = self.packages.glob("*.tar.gz")
-        prefix = self.work / "some where"
-        prefix.mkdir()
-        run("tar", "-C", prefix, "--strip-components=1", "-xf", archive)
-        trace, chronikd = self.work / "trace", shlex.quote(str(prefix / "bin/chronikd"))
-        isolated(f"serve 1 strace -f -qq -o {trace} {chronikd} --data-dir {self.work}/data")
-        used = set(re.findall(r"(?m)^\d+ +(\w+)\(", trace.read_text()))
-        self.assertIn("fdatasync", used)
-        self.assertEqual(used - (system_calls("@system-service") - system_calls("@privileged")), set())
-
-        example = prefix / "share/chronik-sdk/examples/store_c"
-        run("cc", "-shared", "-fPIC", "-fvisibility=hidden", "-I", prefix / "include", "-o", prefix / "store_c.so",
-            *example.glob("*.c"))
-        self.assertIn("chronik.log_store/1", run(prefix / "bin/chronikctl", "plugin", "inspect", prefix / "store_c.so"))
-
-    def unpack(self, directory):
-        directory.mkdir(parents=True)
-        run("tar", "-C", directory, "--strip-components=1", "-xf", *self.packages.glob("*.tar.gz"))
-
-    def test_the_tarball_needs_only_glibc(self):
-        root = self.work / "glibc"
-        self.unpack(root / "opt")
-        run("cp", "-L", "--parents", *re.findall(r"(?m)^.*\.so\.\d+$", run("dpkg", "-L", "libc6")), root)
-        isolated(f"""mkdir {root}/proc {root}/tmp; mount -t proc proc {root}/proc
-            chroot {root} /opt/bin/chronikd --list-plugins
-            CHECK='chroot {root} /opt/bin/chronikctl consume kept' serve 1 chroot {root} /opt/bin/chronikd --dev""")
-
-    def test_zsh_and_fish_complete(self):
-        self.unpack(self.work / "shells")
-        share, typed = self.work / "shells/share", "chronikctl --format json quota"
-        zsh = (f"compadd() {{ shift; print -l $@ }}; words=({typed} '') CURRENT=5; "
-               f"fpath=({share}/zsh/vendor-completions); autoload _chronikctl; _chronikctl")
-        fish = f"source {share}/fish/vendor_completions.d/chronikctl.fish; complete -C '{typed} '"
-        for shell, script in (("zsh", zsh), ("fish", fish)):
-            offered = run(program(shell), "-c", script, env={"HOME": self.work, "PATH": f"{self.work}/shells/bin:/usr/bin"})
-            self.assertEqual(sorted(offered.split()), ["delete", "list", "set"], shell)
-
     def test_the_image_serves_as_any_user_on_a_read_only_root(self):
         buildah = buildah_with_base(self.work)
-        run(*buildah, "build", "--isolation", "chroot", "--pull-never", "--build-arg", "BASE=base", "-t", "chronik", "-f",
-            self.packages / "Containerfile", self.packages)
+        run(*buildah, "build", "--isolation", "chroot", "--pull-never", "--build-arg", "BASE=base", "-t", "chronik",
+            "--build-context", f"packages={self.packages}", SOURCE)
         image = yaml.safe_load(run(*buildah, "inspect", "--type", "image", "chronik"))["OCIv1"]["config"]
         self.assertEqual(image["User"], "10001:0")
-        version, commit = (image["Labels"][f"org.opencontainers.image.{label}"] for label in ("version", "revision"))
-        self.assertEqual(run(CHRONIKD, "--version"), f"chronikd {version} (commit {commit})\n")
+        version = run(self.build / "bin/chronikd", "--version").split()[1]
         self.assertTrue(list(self.packages.glob(f"chronik_{version}[+_]*.deb")))
         serve_from_image(buildah, self.work)
 
@@ -126,11 +91,6 @@ class Compose(unittest.TestCase):
             run(CHRONIKD, "--check-config", "--listen", "0.0.0.0:9092", env=variables)
             self.assertIn(variables["CHRONIK_BROKER_ADVERTISED_LISTENER"] + ":9092", service["ports"])
             self.assertEqual(variables["CHRONIK_CLUSTER_PEERS"].split(",")[int(variables["CHRONIK_NODE_ID"]) - 1], f"{name}:9092")
-
-
-def system_calls(group):
-    names = re.findall(r"(?m)^ +([@\w-]+)$", run(program("systemd-analyze"), "syscall-filter", group))
-    return set().union(*(system_calls(name) if name.startswith("@") else {name} for name in names))
 
 
 if __name__ == "__main__":

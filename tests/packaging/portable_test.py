@@ -1,21 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
 """Goal: the tarball, the rpm and the wheel of `tools/dev portable` work on machines that have only glibc 2.28 or later.
 
-Method: an unprivileged user runs them in a root that holds nothing but the glibc of RHEL 8, and in a bare Debian 13.
+Method: an unprivileged user runs them in a root that holds nothing but the glibc of RHEL 8, and in bare Debian roots.
 """
 
 import pathlib
 import re
+import shlex
 import shutil
 import sys
 import unittest
 
-from roots import bare_root, isolated, run, work_folder
+from roots import bare_root, build_packages, isolated, run, work_folder
 
-from peer_programs import SOURCE
+from peer_programs import SOURCE, program
 from secure_nodes import Authority
 
-BUILD = SOURCE / "build/portable"
 PACKAGES = SOURCE / "build/portable-packages"
 CONFIG = """
 [broker]
@@ -56,11 +56,8 @@ class Portable(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.work = work_folder(cls)
-        if not shutil.which("micromamba"):
-            raise unittest.SkipTest("the portable tree is built with micromamba, which is not here")
-        run(SOURCE / "tools/dev", "portable")
-        python = re.search(r"(?m)^CHRONIK_PYTHON:FILEPATH=(.*)", (BUILD / "CMakeCache.txt").read_text())[1]
-        cls.environment = pathlib.Path(python).parents[1]
+        cache = (build_packages("portable") / "CMakeCache.txt").read_text()
+        cls.environment = pathlib.Path(re.search(r"(?m)^CMAKE_PREFIX_PATH:PATH=(.*)", cache)[1])
 
     def unpack(self, directory):
         directory.mkdir(exist_ok=True)
@@ -94,6 +91,9 @@ class Portable(unittest.TestCase):
         run("cp", "-L", *glibc.glob("*.so.[0-9]"), root / "lib64")
         self.serve_with_tls(root, "etc/pki/tls/certs/ca-bundle.crt")
 
+    def test_the_tarball_serves_on_debian_12(self):
+        self.serve_with_tls(self.debian_root("bookworm"), "etc/ssl/certs/ca-certificates.crt")
+
     def test_the_tarball_serves_on_debian_13(self):
         self.serve_with_tls(self.debian_root("trixie", "13", "trixie"), "etc/ssl/certs/ca-certificates.crt")
 
@@ -110,6 +110,30 @@ class Portable(unittest.TestCase):
             self.assertGreater((licenses / f"{name}-{version}").stat().st_size, 0)
         for library in (tree / "lib/chronik/runtime").iterdir():
             self.assertNotIn(bytes(self.environment), library.read_bytes(), library.name)
+
+    def test_the_tarball_runs_anywhere_within_the_units_system_calls_and_builds_an_example(self):
+        prefix = self.work / "any where"
+        self.unpack(prefix)
+        trace, chronikd = self.work / "trace", shlex.quote(str(prefix / "bin/chronikd"))
+        isolated(f"serve 1 strace -f -qq -o {trace} {chronikd} --data-dir {self.work}/data")
+        used = set(re.findall(r"(?m)^\d+ +(\w+)\(", trace.read_text()))
+        self.assertIn("fdatasync", used)
+        self.assertEqual(used - (system_calls("@system-service") - system_calls("@privileged")), set())
+
+        example = prefix / "share/chronik-sdk/examples/store_c"
+        run("cc", "-shared", "-fPIC", "-fvisibility=hidden", "-I", prefix / "include", "-o", prefix / "store_c.so",
+            *example.glob("*.c"))
+        self.assertIn("chronik.log_store/1", run(prefix / "bin/chronikctl", "plugin", "inspect", prefix / "store_c.so"))
+
+    def test_zsh_and_fish_complete(self):
+        self.unpack(self.work / "shells")
+        share, typed = self.work / "shells/share", "chronikctl --format json quota"
+        zsh = (f"compadd() {{ shift; print -l $@ }}; words=({typed} '') CURRENT=5; "
+               f"fpath=({share}/zsh/vendor-completions); autoload _chronikctl; _chronikctl")
+        fish = f"source {share}/fish/vendor_completions.d/chronikctl.fish; complete -C '{typed} '"
+        for shell, script in (("zsh", zsh), ("fish", fish)):
+            offered = run(program(shell), "-c", script, env={"HOME": self.work, "PATH": f"{self.work}/shells/bin:/usr/bin"})
+            self.assertEqual(sorted(offered.split()), ["delete", "list", "set"], shell)
 
     def test_the_rpm_is_installed_upgraded_and_removed_and_keeps_its_data(self):
         root = self.debian_root("rpm")
@@ -131,6 +155,15 @@ class Portable(unittest.TestCase):
         self.assertFalse((root / "usr/bin/chronikd").exists())
         isolated(install + serve % 2)
 
+    def test_the_wheel_serves_in_a_bare_root(self):
+        root = self.debian_root("wheel", "12-with-python", "bookworm", "--include=python3-venv")
+        wheel = pathlib.Path(shutil.copy(*PACKAGES.glob("*.whl"), root))
+        isolated(f"""mount -t proc proc {root}/proc
+            inside="chroot --userspec=65534:65534 {root}"
+            $inside python3 -m venv /tmp/venv
+            $inside /tmp/venv/bin/pip install --no-index /{wheel.name}
+            CHECK="$inside /tmp/venv/bin/chronikctl consume kept" serve 1 $inside /tmp/venv/bin/chronikd --dev""")
+
     def test_the_fixture_of_the_wheel_passes_the_manuals_test_in_a_new_venv(self):
         venv = self.work / "a venv"
         run(sys.executable, "-m", "venv", venv)
@@ -146,6 +179,11 @@ class Portable(unittest.TestCase):
         isolated(f"""TMPDIR={self.work} '{venv}/bin/python' -c '{killed}' || true
             timeout 60 sh -c 'while ls -d {self.work}/chronik-dev-*; do sleep 0.1; done'""")
         isolated(f"CHECK=\"'{venv}/bin/chronikctl' consume kept\" serve 1 '{venv}/bin/chronikd' --dev")
+
+
+def system_calls(group):
+    names = re.findall(r"(?m)^ +([@\w-]+)$", run(program("systemd-analyze"), "syscall-filter", group))
+    return set().union(*(system_calls(name) if name.startswith("@") else {name} for name in names))
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@ Method: buildah builds the images, and a root made by mmdebstrap stands in for d
 import json
 import pathlib
 import re
+import shutil
 import subprocess
 import unittest
 
@@ -37,9 +38,16 @@ class Release(unittest.TestCase):
         return url
 
     def test_the_image_is_built_from_a_git_url(self):
-        cache = run("ccache", "--get-config", "cache_dir").strip()  # only saves time
+        micromamba = self.work / "micromamba"
+        (micromamba / "bin").mkdir(parents=True)
+        shutil.copy(program("micromamba"), micromamba / "bin")
+        # The two caches only save time.
+        cache = run("ccache", "--get-config", "cache_dir").strip()
+        environments = pathlib.Path.home() / ".cache/chronik-conda"
+        environments.mkdir(exist_ok=True)
         run(*self.buildah, "build", "--isolation", "chroot", "--pull-never", "--build-arg", "BASE=base", "--tag", "from-git",
-            "--volume", f"{cache}:/root/.cache/ccache", self.serve_repository())
+            "--build-context", f"micromamba={micromamba}", "--volume", f"{cache}:/root/.cache/ccache",
+            "--volume", f"{environments}:/root/.cache/chronik-conda", self.serve_repository())
         self.assertEqual(json.loads(run(*self.buildah, "inspect", "from-git"))["OCIv1"]["config"]["User"], "10001:0")
         serve_from_image(self.buildah, self.work, "from-git")
 
@@ -54,8 +62,8 @@ class Release(unittest.TestCase):
         files = clone / "build/dist"
         checked = re.findall(r"(?m)^(.*): OK$", run("sha256sum", "--check", "SHA256SUMS", cwd=files))
         self.assertCountEqual([*checked, "SHA256SUMS"], [file.name for file in files.iterdir()])
-        for pattern in ("chronik_*.deb", "chronikctl_*.deb", "chronik-sdk_*.deb", "chronik-validator-schema_*.deb",
-                        "*-linux-*.tar.gz", "*.rpm", "*.whl", "chronik-image-*.tar.gz", "*.tgz"):
+        for pattern in ("chronik_*.deb", "chronikctl_*.deb", "chronik-sdk_*.deb", "*-linux-*.tar.gz", "*.rpm", "*.whl",
+                        "chronik-image-*.tar.gz", "*.tgz"):
             self.assertEqual(len(list(files.glob(pattern))), 1, pattern)
         run(program("helm"), "template", *files.glob("*.tgz"), "--set", "image.repository=chronik")
         run("gunzip", *files.glob("chronik-image-*"))
@@ -63,20 +71,15 @@ class Release(unittest.TestCase):
         [manifest] = json.loads(run("tar", "-xOf", archive, "manifest.json"))
         self.assertIn("library/chronik:latest", [tag.partition("/")[2] for tag in manifest["RepoTags"]])
         image = run(*self.buildah, "pull", "--quiet", f"docker-archive:{archive}").strip()
+        labels = json.loads(run(*self.buildah, "inspect", "--type", "image", image))["OCIv1"]["config"]["Labels"]
+        version, commit = (labels[f"org.opencontainers.image.{label}"] for label in ("version", "revision"))
+        self.assertEqual(run(clone / "build/portable/bin/chronikd", "--version"), f"chronikd {version} (commit {commit})\n")
         serve_from_image(self.buildah, self.work, image)
 
 
 class Files(unittest.TestCase):
     def test_actionlint_accepts_the_workflow(self):
         self.assertEqual(run(program("actionlint"), *SOURCE.glob(".github/workflows/*.yml")), "")
-
-    def test_both_recipes_end_in_the_same_image(self):
-        def instructions(path):
-            after_the_packages = (SOURCE / path).read_text().partition("RUN /tmp/packages/set-up")[2]
-            return [line for line in after_the_packages.splitlines() if line and not line.startswith("LABEL")]
-
-        self.assertIn("USER 10001:0", instructions("Dockerfile"))
-        self.assertEqual(instructions("Dockerfile"), instructions("packaging/container/Containerfile"))
 
 
 if __name__ == "__main__":

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs what the packages install, in bare roots and in namespaces of its own."""
 
+import fcntl
 import json
 import os
 import pathlib
 import shlex
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -40,6 +42,16 @@ def isolated(script, network=True):
     env = {name: value for name, value in os.environ.items() if not name.startswith("CHRONIK_")}
     return run("unshare", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child", *(["--net"] if network else []),
                "bash", "-euxo", "pipefail", "-c", (SERVE if network else "") + script, env=env)
+
+
+def build_packages(command):
+    """Runs `tools/dev package` or `portable`, which share a build folder, and returns that folder."""
+    if not shutil.which("micromamba"):
+        raise unittest.SkipTest("the packages are built with micromamba, which is not here")
+    with open(SOURCE / "tools/dev") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        run(SOURCE / "tools/dev", command)
+    return SOURCE / "build/portable"
 
 
 def bare_root(*name_and_suite):

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Builds and packages a copy of plugins/log_rocksdb against the installed SDK alone, in build/rocksdb. Then runs the kits and
+# Builds a copy of plugins/log_rocksdb against the installed SDK alone, in build/rocksdb. Then runs the kits and
 # the broker's own tests on it. Needs a finished build/release.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -12,7 +12,7 @@ rm -rf "$work/source"
 cp -a plugins/log_rocksdb "$work/source"
 cmake -S "$work/source" -B "$work/build" -G Ninja -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$work/prefix" \
   -DCMAKE_COMPILE_WARNING_AS_ERROR=ON
-cmake --build "$work/build" --parallel "$(nproc)" --target package
+cmake --build "$work/build" --parallel "$(nproc)"
 
 "$work/prefix/bin/chronik-plugin-check" "$plugin"
 "$work/prefix/bin/chronik-log-store-conformance" --plugin "$plugin" --gtest_filter='Space.*:FullDisk.*:Gap*' \

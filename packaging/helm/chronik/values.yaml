@@ -1,4 +1,4 @@
-# Build the image with packaging/container/Containerfile, and push it to your registry.
+# Build the image with the Dockerfile, and push it to your registry.
 image:
   repository: ""  # required
   tag: ""  # empty: the chart's appVersion
