@@ -1,27 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/admin/uri.h"
 
-#include <charconv>
+#include <algorithm>
+#include <boost/url/pct_string_view.hpp>
 #include <utility>
 
 namespace chronik::admin {
 namespace {
 
+// Boost's parse_origin_form would refuse what curl sends unescaped, such as host=[::1] or a name in UTF-8.
 std::optional<std::string> Decode(std::string_view text, bool slash_allowed) {
-  std::string out;
-  for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      out += text[i];
-      continue;
-    }
-    uint8_t byte = 0;
-    const std::string_view digits = text.substr(i + 1, 2);
-    if (std::from_chars(digits.begin(), digits.end(), byte, 16).ptr - digits.begin() != 2) return std::nullopt;
-    const auto c = static_cast<char>(byte);
-    if (c == '\0' || (c == '/' && !slash_allowed)) return std::nullopt;
-    out += c;
-    i += 2;
-  }
+  const auto encoded = boost::urls::make_pct_string_view(text);
+  if (!encoded) return std::nullopt;
+  std::string out = encoded->decode();
+  if (out.contains('\0') || (!slash_allowed && std::ranges::count(out, '/') != std::ranges::count(text, '/')))
+    return std::nullopt;
   return out;
 }
 

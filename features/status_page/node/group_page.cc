@@ -2,7 +2,8 @@
 #include "features/status_page/node/group_page.h"
 
 #include <algorithm>
-#include <cctype>
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
 #include <format>
 #include <functional>
 #include <utility>
@@ -19,16 +20,7 @@ constexpr size_t kPositionRowsMax = 1000;
 
 // A group's id may hold any bytes.
 std::string PathOfGroup(const std::string& id) {
-  constexpr std::string_view kHexDigits = "0123456789ABCDEF";
-  std::string path(kGroupPath);
-  for (const unsigned char c : id) {
-    if (std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.') {
-      path += static_cast<char>(c);
-    } else {
-      path += {'%', kHexDigits[c / 16], kHexDigits[c % 16]};
-    }
-  }
-  return path;
+  return std::string(kGroupPath) + boost::urls::encode(id, boost::urls::unreserved_chars);
 }
 
 Html LagText(uint64_t records, bool complete) {
