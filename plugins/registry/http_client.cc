@@ -6,7 +6,6 @@
 #include <json/writer.h>
 
 #include <algorithm>
-#include <cctype>
 #include <format>
 #include <sstream>
 
@@ -45,18 +44,6 @@ CURLM* NewMultiHandle() {
   CURLM* const multi = chronik::sdk::NewCurlMulti();
   if (multi == nullptr) throw Error(CHR_E_INTERNAL, "libcurl cannot be initialized");
   return multi;
-}
-
-// Returns 0, which aborts the transfer, if there are too many.
-size_t OnHeader(const char* data, size_t, size_t size, void* context) {
-  constexpr size_t kHeadersMax = 100;
-  std::istringstream line(std::string(data, size));
-  std::string name;
-  std::getline(line, name, ':');
-  std::ranges::transform(name, name.begin(), [](unsigned char c) { return std::tolower(c); });
-  auto& headers = static_cast<HttpResponse*>(context)->headers;
-  line >> headers[name];
-  return headers.size() <= kHeadersMax ? size : 0;
 }
 
 }  // namespace
@@ -120,11 +107,10 @@ HttpResponse HttpClient::SendTo(const std::string& server, const HttpRequest& re
   if (!request.body.isNull()) transfer.Set(CURLOPT_POSTFIELDS, body.c_str());
   transfer.Set(CURLOPT_HTTPHEADER, header.get());
   chronik::sdk::HttpPolicy{.timeout = timeout_ + request.wait, .connect_timeout = timeout_}.Apply(transfer, server);
-  transfer.Set(CURLOPT_HEADERFUNCTION, &OnHeader);
-  transfer.Set(CURLOPT_HEADERDATA, &response);
   tls_.Apply(transfer.get());
   const CURLcode code = Perform(transfer.get(), request, response);
   response.status = transfer.status();
+  response.headers = transfer.ResponseHeaders();
   if (code == CURLE_ABORTED_BY_CALLBACK) throw Error(CHR_E_CLOSED, "the request was cancelled");
   const bool poll_ended = code == CURLE_OPERATION_TIMEDOUT && request.wait.count() > 0 && response.status != 0;
   if (code != CURLE_OK && !poll_ended) throw Error(CHR_E_IO, server + ": " + curl_easy_strerror(code));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/sink_common/http_client.h"
 
-#include <algorithm>
 #include <cstring>
 #include <memory>
 
@@ -43,22 +42,10 @@ struct HttpClient::Transfer {
 
   static size_t OnHeader(char* data, size_t, size_t size, void* self) noexcept {
     auto& me = *static_cast<Transfer*>(self);
-    try {
-      const std::string line(data, size);
-      const size_t colon = line.find(':');
-      if (line.starts_with("HTTP/")) me.headers_complete = false;
-      if (line == "\r\n" || line == "\n") me.headers_complete = true;
-      if (line.starts_with("HTTP/")) me.response.headers.clear();  // that was "100 Continue"
-      if (colon == std::string::npos) return size;
-      std::string name = line.substr(0, colon);
-      std::transform(name.begin(), name.end(), name.begin(), [](unsigned char c) { return std::tolower(c); });
-      const size_t begin = line.find_first_not_of(" \t", colon + 1);
-      const size_t end = line.find_last_not_of(" \t\r\n");
-      if (begin != std::string::npos && end >= begin) me.response.headers[name] = line.substr(begin, end - begin + 1);
-      return size;
-    } catch (const std::bad_alloc&) {
-      return 0;
-    }
+    const std::string_view line(data, size);
+    if (line.starts_with("HTTP/")) me.headers_complete = false;
+    if (line == "\r\n" || line == "\n") me.headers_complete = true;
+    return size;
   }
 };
 
@@ -97,6 +84,7 @@ HttpResponse HttpClient::Do(const HttpRequest& request, const std::stop_token& s
     transfer.response.failure = "the response headers are cut off";  // libcurl 7.88 accepts that
   } else if (code == CURLE_OK || transfer.response.overflowed) {
     transfer.response.status = transfer.curl.status();
+    transfer.response.headers = transfer.curl.ResponseHeaders();
   } else {
     transfer.response.failure = transfer.curl.Explain(code);
     transfer.response.timed_out = code == CURLE_OPERATION_TIMEDOUT;

@@ -94,6 +94,18 @@ TEST_F(IncompleteResponse, CutOffHeadersAndErrorsAreRetried) {
   EXPECT_EQ(bucket_.Object("/archive/key"), "");
 }
 
+TEST(ResponseHeaders, AreThoseOfTheFinalResponseWithoutWhiteSpace) {
+  const MockServer server([](const MockRequest&) {
+    return MockResponse{
+        "HTTP/1.1 100 Continue\r\nEarly: 1\r\n\r\n"
+        "HTTP/1.1 200 OK\r\nETag:\r\nBlank: \r\nTwice: 1\r\nTWICE: \t2 3 \r\n\r\n",
+        true};
+  });
+  chronik_sink_common::HttpClient client({"", std::chrono::seconds(10), std::chrono::seconds(10)});
+  const HttpResponse response = client.Do({"GET", server.url(), {}, {}, {}, {}, chronik::sdk::ProxyUse::kNever}, {});
+  EXPECT_EQ(response.headers, (decltype(response.headers){{"blank", ""}, {"etag", ""}, {"twice", "2 3"}}));
+}
+
 TEST_F(IncompleteResponse, RangeThatDiffersFromItsHeadersIsRetried) {
   Open();
   Put("key", "0123456789");

@@ -4,7 +4,11 @@
 
 #include <curl/curl.h>
 
+#include <algorithm>
 #include <array>
+#include <cctype>
+#include <cstring>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -25,6 +29,12 @@ inline std::string PercentEncode(const std::string& text) {
       curl_easy_escape(nullptr, text.c_str(), static_cast<int>(text.size())), &curl_free);
   if (!encoded) throw std::bad_alloc();
   return encoded.get();
+}
+
+// For the names of hosts and headers.
+inline std::string LowerCase(std::string text) {
+  std::ranges::transform(text, text.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  return text;
 }
 
 // One thread at a time. Throws Error if libcurl cannot start, or refuses an option.
@@ -65,6 +75,19 @@ class CurlTransfer {
     long status = 0;
     curl_easy_getinfo(get(), CURLINFO_RESPONSE_CODE, &status);
     return status;
+  }
+  // Of the final response, with names in lower case. Of a repeated header, the last value counts.
+  std::map<std::string, std::string> ResponseHeaders() const {
+    constexpr int kHeadersMax = 256;  // libcurl walks all headers for each one
+    std::map<std::string, std::string> headers;
+    curl_header* header = nullptr;
+    for (int count = 0; count < kHeadersMax; ++count) {
+      header = curl_easy_nextheader(get(), CURLH_HEADER, -1, header);
+      if (header == nullptr) break;
+      // libcurl 7.88 gives the line break as the value of an empty header.
+      headers[LowerCase(header->name)].assign(header->value, std::strcspn(header->value, "\r\n"));
+    }
+    return headers;
   }
   std::string Explain(CURLcode code) const {
     std::string text = error_[0] != '\0' ? error_.data() : curl_easy_strerror(code);
