@@ -2,6 +2,7 @@
 #include "kernel/coordinator/group_host.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 #include <variant>
 
@@ -311,13 +312,12 @@ void GroupHost::WriteMarker(const model::TransactionMarker& marker, Callback<std
 
 // Members outlive this object, so the leader epoch keeps ids distinct across restarts.
 std::string GroupHost::MakeUuid() {
-  constexpr const char* kDigits = "0123456789abcdef";
   const uint64_t epoch = partition_->term().value;
   uint64_t bits = Mix(seed_ ^ Mix(epoch));
   std::string text;
   for (int half = 0; half < 2; ++half) {
     bits = Mix(bits ^ ++uuids_);
-    for (int shift = 60; shift >= 0; shift -= 4) text += kDigits[bits >> shift & 0xF];
+    text += std::format("{:016x}", bits);
   }
   for (const size_t dash : {8u, 13u, 18u, 23u}) text.insert(dash, 1, '-');
   return text;

@@ -2,9 +2,9 @@
 #include "kernel/security/crypto.h"
 
 #include <chronik/sdk/base64.h>
+#include <chronik/sdk/digest.h>
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
-#include <openssl/hmac.h>
 
 #include <algorithm>
 
@@ -21,18 +21,10 @@ int LengthOf(std::string_view text) { return static_cast<int>(text.size()); }
 
 size_t SizeOf(Digest digest) { return static_cast<size_t>(EVP_MD_get_size(AlgorithmOf(digest))); }
 
-std::string Hash(Digest digest, std::string_view data) {
-  std::string out(SizeOf(digest), '\0');
-  CHRONIK_CHECK(EVP_Digest(data.data(), data.size(), BufferOf(out), nullptr, AlgorithmOf(digest), nullptr) == 1);
-  return out;
-}
+std::string Hash(Digest digest, std::string_view data) { return sdk::Hash(AlgorithmOf(digest), data); }
 
 std::string Hmac(Digest digest, std::string_view key, std::string_view data) {
-  std::string out(SizeOf(digest), '\0');
-  const char* const key_bytes = key.empty() ? "" : key.data();  // OpenSSL reads null as "no new key"
-  CHRONIK_CHECK(HMAC(AlgorithmOf(digest), key_bytes, LengthOf(key), BytesOf(data), data.size(), BufferOf(out),
-                     nullptr) != nullptr);
-  return out;
+  return sdk::Hmac(AlgorithmOf(digest), key, data);
 }
 
 std::string Pbkdf2(Digest digest, std::string_view password, std::string_view salt, int iterations) {

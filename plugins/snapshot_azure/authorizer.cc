@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_azure/authorizer.h"
 
+#include <chrono>
+#include <format>
+
 #include <chronik/sdk/base64.h>
 #include <chronik/sdk/secret_file.h>
 
 #include "plugins/sink_common/credential_inputs.h"
-#include "plugins/sink_common/signing.h"
 #include "plugins/snapshot_azure/identity_provider.h"
 #include "plugins/snapshot_azure/options.h"
 #include "plugins/snapshot_azure/sas.h"
@@ -56,7 +58,8 @@ Authorizer::Grant Authorizer::AddSas(common::HttpRequest* request) const {
   if (!sas) throw Error(CHR_E_CONFIG, description + " is not a query string with the parameter sig");
   request->query.insert(sas->begin(), sas->end());
   // Azure has one code for wrong and for expired signatures. ISO 8601 times in UTC can be compared as text.
-  if (sas->contains("se") && sas->at("se") < common::FormatUtc(std::time(nullptr), "%Y-%m-%dT%H:%M:%SZ")) {
+  const auto now = floor<std::chrono::seconds>(std::chrono::system_clock::now());
+  if (sas->contains("se") && sas->at("se") < std::format("{:%FT%TZ}", now)) {
     description += ", which expired at " + sas->at("se");
   }
   return {{.session_token = sas->at("sig")}, description};

@@ -148,7 +148,7 @@ HttpResponse BlobClient::Do(Call call, const std::stop_token& stop) {
 
 std::optional<Failure> BlobClient::Attempt(Call& call, const std::stop_token& stop, HttpResponse* response) {
   common::HttpRequest request = call.request;
-  request.headers.push_back("x-ms-date: " + common::FormatUtc(std::time(nullptr), common::kHttpDateFormat));
+  request.headers.push_back("x-ms-date: " + common::HttpDateNow());
   Authorizer::Grant grant;
   try {
     grant = authorizer_.Authorize(&request, stop);

@@ -4,6 +4,7 @@
 #include <format>
 
 #include <chronik/sdk/base64.h>
+#include <chronik/sdk/digest.h>
 
 #include "plugins/sink_common/signing.h"
 #include "plugins/sink_common/url.h"
@@ -25,7 +26,7 @@ std::string SharedKeyHeader(const std::string& account, const std::string& key,
   text += "/" + account + chronik_sink_common::ParseUrl(request.url).value().path;
   for (const auto& [name, value] : request.query) text += "\n" + name + ":" + value;
   return std::format("Authorization: SharedKey {}:{}", account,
-                     chronik::sdk::EncodeBase64(chronik_sink_common::HmacSha256(key, text)));
+                     chronik::sdk::EncodeBase64(chronik::sdk::Hmac(EVP_sha256(), key, text)));
 }
 
 }  // namespace chronik_snapshot_azure

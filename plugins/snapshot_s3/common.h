@@ -30,7 +30,6 @@ using chronik_sink_common::ElementText;
 using chronik_sink_common::EnvironmentVariable;
 using chronik_sink_common::FetchLimits;
 using chronik_sink_common::ForEachElement;
-using chronik_sink_common::FormatUtc;
 using chronik_sink_common::HttpRequest;
 using chronik_sink_common::HttpResponse;
 using chronik_sink_common::IsWellFormed;

@@ -292,11 +292,17 @@ TEST(CredentialDocuments, ExpirationMayHaveAFractionAndAnOffset) {
                                 R"({"AccessKeyId": "a", "SecretAccessKey": "b", "Expiration": ")" + text + "\"}")
         .expires_ns;
   };
-  for (const char* text : {kInOneHour, "2023-11-14T23:13:20.123456789Z", "2023-11-15T00:43:20+01:30"}) {
+  for (const char* text :
+       {kInOneHour, "2023-11-14T23:13:20.123456789Z", "2023-11-15T00:43:20+01:30", "2023-11-15T00:43:20.5+0130",
+        "2023-11-14T22:13:20-01", "2023-11-14T23:13:20", "2023-11-14T23:13:20.999999999Z"}) {
     EXPECT_EQ(expiry(text), kInOneHourNs) << text;
   }
   EXPECT_EQ(expiry(""), std::nullopt);
-  EXPECT_EQ(OutcomeOf([&] { expiry("tomorrow"); }).status, CHR_E_IO);
+  EXPECT_EQ(expiry("0001-01-01T00:00:00Z"), 0U);
+  EXPECT_GT(expiry("9999-12-31T23:59:59Z"), 5 * kInOneHourNs);
+  for (const char* text : {"tomorrow", "2023-11-14", "2023-11-14T23:13:20Zx", "2023-02-31T23:13:20Z"}) {
+    EXPECT_EQ(OutcomeOf([&] { expiry(text); }).status, CHR_E_IO) << text;
+  }
   EXPECT_EQ(OutcomeOf([] { ParseJsonCredentials("test", std::string(5000, '[')); }).status, CHR_E_IO);
 }
 

@@ -8,6 +8,8 @@
 #include <ctime>
 #include <utility>
 
+#include <chronik/sdk/aws.h>
+
 #include "plugins/sink_common/options.h"
 #include "plugins/sink_common/redaction.h"
 #include "plugins/sink_common/response_body.h"
@@ -30,9 +32,7 @@ constexpr int kRedirectsMax = 5;
 
 // "2026-01-31T12:00:00.000Z" in seconds since 1970; 0 if it is no time.
 uint64_t SecondsOf(const std::string& iso) {
-  std::tm time{};
-  if (::strptime(iso.c_str(), "%Y-%m-%dT%H:%M:%S", &time) == nullptr) return 0;
-  return static_cast<uint64_t>(::timegm(&time));
+  return chronik::sdk::ParseAwsExpirationNs(iso).value_or(0) / 1'000'000'000;
 }
 
 std::string BaseUrl(const Host& host) {
@@ -156,7 +156,7 @@ HttpResponse S3Client::Send(HttpRequest request, const Credentials& credentials,
                             milliseconds deadline) {
   if (request.HasBody()) request.headers.emplace_back("Content-Type: application/octet-stream");
   if (google_identity_) {
-    request.headers.push_back("Date: " + FormatUtc(std::time(nullptr), chronik_sink_common::kHttpDateFormat));
+    request.headers.push_back("Date: " + chronik_sink_common::HttpDateNow());
     request.headers.push_back("Authorization: Bearer " + credentials.session_token);
     request.proxy = chronik::sdk::ProxyUse::kForHttps;
   } else {

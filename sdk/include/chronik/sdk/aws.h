@@ -3,20 +3,19 @@
 // libcurl and OpenSSL.
 #pragma once
 
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
-#include <openssl/sha.h>
-
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <cstdint>
-#include <cstring>
 #include <ctime>
+#include <format>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <string_view>
 
 #include <chronik/sdk/curl_transfer.h>
+#include <chronik/sdk/digest.h>
 #include <chronik/sdk/secret_file.h>
 
 CHRONIK_SDK_BEGIN
@@ -35,13 +34,9 @@ class AwsSigner {
  public:
   static constexpr const char* kAlgorithm = "AWS4-HMAC-SHA256";
 
-  AwsSigner(const std::string& region, const std::string& service, std::time_t now) {
-    std::tm fields{};
-    ::gmtime_r(&now, &fields);
-    std::array<char, 32> text{};
-    time_.assign(text.data(), std::strftime(text.data(), text.size(), "%Y%m%dT%H%M%SZ", &fields));
-    scope_ = {time_.substr(0, time_.find('T')), region, service, "aws4_request"};
-  }
+  AwsSigner(const std::string& region, const std::string& service, std::time_t now)
+      : time_(std::format("{:%Y%m%dT%H%M%SZ}", std::chrono::sys_seconds(std::chrono::seconds(now)))),
+        scope_{time_.substr(0, time_.find('T')), region, service, "aws4_request"} {}
 
   // The values of X-Amz-Date and X-Amz-Credential.
   const std::string& time() const { return time_; }
@@ -49,34 +44,19 @@ class AwsSigner {
 
   std::string Signature(const std::string& secret_key, std::string_view canonical_request) const {
     std::string key = "AWS4" + secret_key;
-    for (const std::string& part : scope_) key = Mac(key, part);
-    return Hex(Mac(key, kAlgorithm + ("\n" + time_) + "\n" + Scope() + "\n" + HexDigest(canonical_request)));
+    for (const std::string& part : scope_) key = Hmac(EVP_sha256(), key, part);
+    return Hex(
+        Hmac(EVP_sha256(), key, kAlgorithm + ("\n" + time_) + "\n" + Scope() + "\n" + HexDigest(canonical_request)));
   }
 
-  static std::string HexDigest(std::string_view text) {
-    std::string digest(SHA256_DIGEST_LENGTH, '\0');
-    if (EVP_Digest(text.data(), text.size(), Buffer(digest), nullptr, EVP_sha256(), nullptr) != 1)
-      throw Error(CHR_E_INTERNAL, "OpenSSL cannot compute SHA-256");
-    return Hex(digest);
-  }
+  static std::string HexDigest(std::string_view text) { return Hex(Hash(EVP_sha256(), text)); }
 
  private:
   std::string Scope() const { return scope_[0] + "/" + scope_[1] + "/" + scope_[2] + "/" + scope_[3]; }
 
-  static unsigned char* Buffer(std::string& text) { return reinterpret_cast<unsigned char*>(text.data()); }
-
-  static std::string Mac(std::string_view key, std::string text) {
-    std::string digest(SHA256_DIGEST_LENGTH, '\0');
-    if (HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()), Buffer(text), text.size(), Buffer(digest),
-             nullptr) == nullptr)
-      throw Error(CHR_E_INTERNAL, "OpenSSL cannot compute HMAC-SHA-256");
-    return digest;
-  }
-
   static std::string Hex(std::string_view bytes) {
-    constexpr const char* kDigits = "0123456789abcdef";
     std::string text;
-    for (const char byte : bytes) text += {kDigits[(byte >> 4) & 15], kDigits[byte & 15]};
+    for (const char byte : bytes) text += std::format("{:02x}", static_cast<uint8_t>(byte));
     return text;
   }
 
@@ -103,15 +83,16 @@ inline AwsKeys ParseAwsProfile(const std::string& text, const std::string& profi
 
 // Parses an RFC 3339 time, such as "2026-01-31T12:00:00.5+01:00", into nanoseconds since 1970. Drops the fraction.
 inline std::optional<uint64_t> ParseAwsExpirationNs(const std::string& text) {
-  std::tm time{};
-  const char* rest = ::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &time);
-  if (rest == nullptr) return std::nullopt;
-  if (*rest == '.') rest += 1 + std::strspn(rest + 1, "0123456789");
-  std::tm zone{};
-  if (*rest != '\0') rest = ::strptime(rest, "%z", &zone);
-  if (rest == nullptr || *rest != '\0') return std::nullopt;
   constexpr int64_t kSecondsMax = INT64_MAX / 1'000'000'000;
-  return static_cast<uint64_t>(std::clamp<int64_t>(::timegm(&time) - zone.tm_gmtoff, 0, kSecondsMax)) * 1'000'000'000;
+  for (const char* format : {"%FT%TZ", "%FT%T%Ez", "%FT%T%z", "%FT%T"}) {
+    std::istringstream in(text);
+    // Integers would limit either the year or the digits of the fraction.
+    std::chrono::sys_time<std::chrono::duration<long double>> time;
+    if (!(in >> std::chrono::parse(format, time)) || in.peek() != EOF) continue;
+    return static_cast<uint64_t>(std::clamp<long double>(time.time_since_epoch().count(), 0, kSecondsMax)) *
+           1'000'000'000;
+  }
+  return std::nullopt;
 }
 
 inline std::string AwsStsUrl(const std::string& region) {

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include <chronik/sdk/cluster_secret_file.h>
+#include <chronik/sdk/digest.h>
 #include <chronik/sdk/host.h>
 #include <chronik/sdk/tls_files.h>
 
@@ -65,11 +66,7 @@ class ClusterSecret {
 
   static Digest Derive(const std::string& secret, std::string_view label) {
     Digest digest{};
-    if (EVP_Q_mac(nullptr, "HMAC", nullptr, "SHA256", nullptr, secret.data(), secret.size(),
-                  reinterpret_cast<const unsigned char*>(label.data()), label.size(), digest.data(), digest.size(),
-                  nullptr) == nullptr) {
-      throw Error(CHR_E_CONFIG, "cannot derive a key from secret_file: " + TakeOpenSslError());
-    }
+    std::ranges::copy(Hmac(EVP_sha256(), secret, label), digest.begin());
     return digest;
   }
 
