@@ -3,6 +3,7 @@
 // have int16 and int32 lengths in classic versions, and unsigned varints of length + 1 in flexible ones (KIP-482).
 #pragma once
 
+#include <bit>
 #include <concepts>
 #include <cstdint>
 #include <optional>
@@ -23,7 +24,7 @@ class RecordWriter {
 
   template <std::integral T>
   void Put(T value) {
-    const T big = ByteSwap(value);
+    const T big = std::byteswap(value);
     out_.append(reinterpret_cast<const char*>(&big), sizeof big);
   }
   void Put(const TopicId& id) { out_.append(reinterpret_cast<const char*>(id.bytes.data()), id.bytes.size()); }

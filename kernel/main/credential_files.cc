@@ -6,7 +6,6 @@
 #include <chronik/sdk/tls_credentials.h>
 
 #include <algorithm>
-#include <ctime>
 #include <filesystem>
 #include <format>
 #include <string_view>
@@ -24,12 +23,6 @@ constexpr auto kTlsKeys =
                                      "tls_crl_file", "tls_ca_password_file"});
 constexpr auto kSecretKeys = std::to_array<std::string_view>({"secret_file", "password_file", "bearer_token_file"});
 
-int64_t SecondsOf(const ASN1_TIME* time) {
-  std::tm parts{};
-  ASN1_TIME_to_tm(time, &parts);
-  return ::timegm(&parts);
-}
-
 std::string TextOfName(const X509_NAME* name) {
   std::array<char, 512> text{};
   X509_NAME_oneline(name, text.data(), text.size());
@@ -40,7 +33,8 @@ std::vector<health::Certificate> Summaries(const sdk::Certificates& certificates
   std::vector<health::Certificate> all;
   for (const auto& one : certificates) {
     all.push_back({TextOfName(X509_get_subject_name(one.get())), TextOfName(X509_get_issuer_name(one.get())),
-                   SecondsOf(X509_get0_notBefore(one.get())), SecondsOf(X509_get0_notAfter(one.get()))});
+                   sdk::EpochSecondsOf(X509_get0_notBefore(one.get())),
+                   sdk::EpochSecondsOf(X509_get0_notAfter(one.get()))});
   }
   return all;
 }

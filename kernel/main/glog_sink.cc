@@ -37,8 +37,7 @@ std::string JsonLine(LogLevel level, std::string_view file, int line, std::strin
     message = quoted(std::string(text) + "...");
   }
   const int64_t now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
-  std::string time = FormatUtc(now);
-  time.insert(time.size() - 1, "." + std::to_string(1000 + now % 1000).substr(1));
+  const std::string time = FormatUtcWithMillis(now);
   const std::string source = std::string(file.substr(file.rfind('/') + 1)) + ":" + std::to_string(line);
   return R"({"time":")" + time + R"(","level":")" + kLevels.at(static_cast<size_t>(level)) + R"(","thread":)" +
          std::to_string(::syscall(SYS_gettid)) + R"(,"source":)" + quoted(source) + R"(,"message":)" + message + "}";

@@ -5,7 +5,6 @@
 #include <chronik/sdk/tls_files.h>
 #include <openssl/ssl.h>
 
-#include <ctime>
 #include <format>
 #include <utility>
 
@@ -87,9 +86,7 @@ std::shared_ptr<SSL_CTX> TlsContext::current() const {
 
 int64_t TlsContext::expiry() const {
   const std::shared_ptr<SSL_CTX> context = current();
-  std::tm parts{};
-  ASN1_TIME_to_tm(X509_get0_notAfter(SSL_CTX_get0_certificate(context.get())), &parts);
-  return ::timegm(&parts);
+  return sdk::EpochSecondsOf(X509_get0_notAfter(SSL_CTX_get0_certificate(context.get())));
 }
 
 }  // namespace chronik::server

@@ -10,6 +10,7 @@
 #include <iomanip>
 #include <sstream>
 
+#include "kernel/base/utc_time.h"
 #include "kernel/config/option.h"
 #include "tools/ctl/output.h"
 
@@ -30,7 +31,8 @@ int64_t NowMs() { return std::chrono::system_clock::now().time_since_epoch() / s
 
 bool LooksLikeTime(int64_t offset) { return IsRecentEpochSeconds(offset) || IsRecentEpochSeconds(offset / 1000); }
 
-// A user whose clock does not show UTC may mean either time.
+// A user whose clock does not show UTC may mean either time. The C library is asked, because the zones of <chrono>
+// ignore TZ.
 void RefuseAmbiguousZone(const std::string& option, const std::string& where, int64_t milliseconds) {
   const size_t time_of_day = where.find('T');
   if (time_of_day == std::string::npos || where.find_first_of("Z+-", time_of_day) != std::string::npos) return;
@@ -67,6 +69,7 @@ std::optional<int64_t> ParseTimestamp(std::string text) {
     milliseconds = std::stoi((text.substr(dot + 1, digits) + "000").substr(0, 3));
     text.erase(dot, digits + 1);
   }
+  // std::chrono::parse is too lenient here: it takes 12:00:0001 for a time with a zone, and -2020 for the year 2020.
   for (const char* format : {"%Y-%m-%dT%H:%M:%S%z", "%Y-%m-%dT%H:%M:%S", "%Y-%m-%d"}) {
     std::tm time{};
     const char* const end = ::strptime(text.c_str(), format, &time);
@@ -79,14 +82,7 @@ std::optional<int64_t> ParseTimestamp(std::string text) {
   return std::nullopt;
 }
 
-std::string TimestampText(int64_t milliseconds) {
-  const std::time_t seconds = milliseconds / 1000;
-  std::tm time{};
-  if (milliseconds < 0 || ::gmtime_r(&seconds, &time) == nullptr) return "-";
-  std::ostringstream text;
-  text << std::put_time(&time, "%FT%T.") << std::setfill('0') << std::setw(3) << milliseconds % 1000 << 'Z';
-  return text.str();
-}
+std::string TimestampText(int64_t milliseconds) { return milliseconds < 0 ? "-" : FormatUtcWithMillis(milliseconds); }
 
 bool IsRecentEpochSeconds(int64_t number) {
   const auto limit = std::chrono::system_clock::now().time_since_epoch() + std::chrono::years(1);

@@ -6,6 +6,7 @@
 #include <openssl/x509v3.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
@@ -75,6 +76,15 @@ struct TlsCredentials {
     return out;
   }
 };
+
+// The seconds since 1970 of a certificate's time.
+inline int64_t EpochSecondsOf(const ASN1_TIME* time) {
+  const std::unique_ptr<ASN1_TIME, decltype(&ASN1_TIME_free)> epoch(ASN1_TIME_set(nullptr, 0), &ASN1_TIME_free);
+  int days = 0;
+  int seconds = 0;
+  ASN1_TIME_diff(&days, &seconds, epoch.get(), time);
+  return (int64_t{days} * 86'400) + seconds;
+}
 
 // For libraries that read nothing else. The key is not encrypted.
 inline std::string ToPem(const Certificates& certificates, const EVP_PKEY* key = nullptr) {
