@@ -3,7 +3,6 @@
 #include "kernel/protocol/generated/list_groups.h"
 
 #include <algorithm>
-#include <cctype>
 #include <optional>
 #include <set>
 #include <span>
@@ -14,13 +13,10 @@
 
 #include "kernel/api/group_call.h"
 #include "kernel/api/table.h"
+#include "kernel/base/ascii.h"
 
 namespace chronik::api {
 namespace {
-
-bool SameName(std::string_view a, std::string_view b) {
-  return std::ranges::equal(a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
-}
 
 // Those of `names` that are asked for, whatever the case of their letters. No coordinator sees what else a client
 // names.
@@ -29,7 +25,8 @@ std::optional<std::set<std::string_view>> Filter(const std::vector<std::string>&
   if (asked.empty()) return std::nullopt;
   std::set<std::string_view> wanted;
   for (const std::string_view name : names) {
-    if (std::ranges::any_of(asked, [&](const std::string& one) { return SameName(one, name); })) wanted.insert(name);
+    if (std::ranges::any_of(asked, [&](const std::string& one) { return EqualsIgnoringCase(one, name); }))
+      wanted.insert(name);
   }
   return wanted;
 }

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 
 namespace chronik::config {
 namespace {

@@ -5,8 +5,8 @@
 #include <format>
 #include <ranges>
 
+#include "kernel/base/ascii.h"
 #include "kernel/config/keyless_settings.h"
-#include "kernel/config/text.h"
 
 namespace chronik::config {
 namespace {

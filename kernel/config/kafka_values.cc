@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 #include "kernel/metadata/config_value.h"
 
 namespace chronik::config {

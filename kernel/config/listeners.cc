@@ -7,6 +7,7 @@
 #include <format>
 #include <utility>
 
+#include "kernel/base/ascii.h"
 #include "kernel/config/nearest.h"
 #include "kernel/config/node_value.h"
 #include "kernel/config/text.h"
@@ -97,7 +98,7 @@ Status AddListener(const ListenerFields& fields, std::vector<Listener>& listener
   if (listener.name.empty() || listener.name.size() > kListenerNameBytesMax ||
       !std::ranges::all_of(listener.name, fits))
     return BadListener("a listener needs a name of letters, digits, '_' and '-', not '" + listener.name + "'");
-  std::ranges::transform(listener.name, listener.name.begin(), [](unsigned char c) { return std::toupper(c); });
+  listener.name = ToUpper(listener.name);
   if (const Status complete = CompleteListener(listener); !complete.ok())
     return BadListener(std::format("listener {}: {}", listener.name, complete.error().message));
   for (const Listener& other : listeners) {

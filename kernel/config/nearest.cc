@@ -4,13 +4,13 @@
 #include <algorithm>
 #include <limits>
 
+#include "kernel/base/ascii.h"
+
 namespace chronik::config {
 namespace {
 
 constexpr size_t kNameLengthMax = 128;  // longer ones resemble nothing; bounds the quadratic work
 constexpr size_t kListedNamesMax = 12;
-
-char Lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
 }  // namespace
 
@@ -21,9 +21,10 @@ size_t EditDistance(std::string_view a, std::string_view b) {
   for (size_t i = 1; i <= a.size(); ++i) {
     row[0] = i;
     for (size_t j = 1; j <= b.size(); ++j) {
-      const size_t replace = Lower(a[i - 1]) == Lower(b[j - 1]) ? 0 : 1;
+      const size_t replace = LowerLetter(a[i - 1]) == LowerLetter(b[j - 1]) ? 0 : 1;
       row[j] = std::min({last[j] + 1, row[j - 1] + 1, last[j - 1] + replace});
-      const bool swapped = i > 1 && j > 1 && Lower(a[i - 1]) == Lower(b[j - 2]) && Lower(a[i - 2]) == Lower(b[j - 1]);
+      const bool swapped = i > 1 && j > 1 && LowerLetter(a[i - 1]) == LowerLetter(b[j - 2]) &&
+                           LowerLetter(a[i - 2]) == LowerLetter(b[j - 1]);
       if (swapped) row[j] = std::min(row[j], before_last[j - 2] + 1);
     }
     before_last.swap(last);

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "kernel/base/ascii.h"
 #include "kernel/config/environment.h"
 #include "kernel/config/listeners.h"
 #include "kernel/config/nearest.h"
@@ -172,7 +173,7 @@ std::string FormatList(const std::vector<std::string>& items) {
 
 std::string OptionSpec::variable() const {
   std::string out = std::string(kEnvironmentPrefix) + name();
-  for (char& c : out) c = c == '.' ? '_' : c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  for (char& c : out) c = c == '.' ? '_' : UpperLetter(c);
   return out;
 }
 

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <format>
 
+#include "kernel/base/ascii.h"
 #include "kernel/config/findings.h"
 #include "kernel/config/listeners.h"
 #include "kernel/config/security_options.h"
-#include "kernel/config/text.h"
 #include "kernel/config/ways_in.h"
 
 namespace chronik::config {

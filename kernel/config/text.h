@@ -2,9 +2,9 @@
 // What every text in a configuration must be, wherever it comes from, so that it can be printed as TOML and read again.
 #pragma once
 
-#include <string>
 #include <string_view>
 
+#include "kernel/base/ascii.h"
 #include "kernel/base/result.h"
 
 namespace chronik::config {
@@ -12,7 +12,7 @@ namespace chronik::config {
 // UTF-8 without NUL. The error is one sentence without the text.
 Status CheckText(std::string_view text);
 
-std::string ToLower(std::string_view text);    // ASCII letters only
-std::string_view Trim(std::string_view text);  // removes white space at both ends
+using chronik::ToLower;
+using chronik::Trim;
 
 }  // namespace chronik::config

@@ -6,8 +6,8 @@
 #include <limits>
 #include <span>
 
+#include "kernel/base/ascii.h"
 #include "kernel/config/option.h"
-#include "kernel/config/text.h"
 
 namespace chronik::config {
 namespace {

@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <boost/dll/shared_library.hpp>
-#include <cctype>
 #include <climits>
 #include <cstdio>
 #include <cstdlib>
@@ -19,6 +18,7 @@
 #include <string_view>
 #include <utility>
 
+#include "kernel/base/ascii.h"
 #include "kernel/host/plugin_descriptor.h"
 #include "kernel/host/plugin_elf.h"
 #include "kernel/host/plugin_path.h"
@@ -61,8 +61,7 @@ Status CheckPin(const fs::path& file, const std::string& pin, bool required) {
     return Refuse(file, "plugins.require_pin is set and no pin given; if this file is the right one, set sha256 = \"" +
                             *sha256 + "\" beside its name");
   }
-  std::string wanted = pin;
-  for (char& c : wanted) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const std::string wanted = ToLower(pin);
   if (wanted.size() != sha256->size() || wanted.find_first_not_of("0123456789abcdef") != std::string::npos)
     return Refuse(file, "the pin sha256 = \"" + pin + "\" is not 64 hexadecimal digits; sha256sum prints them");
   if (wanted != *sha256) {

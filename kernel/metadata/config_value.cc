@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "kernel/base/ascii.h"
+
 namespace chronik::metadata {
 namespace {
 
@@ -25,9 +27,7 @@ std::optional<T> ParseWhole(std::string_view value) {
 }
 
 std::optional<bool> ParseBoolean(std::string_view value) {
-  std::string lower(TrimConfigValue(value));
-  std::transform(lower.begin(), lower.end(), lower.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
+  const std::string lower = ToLower(TrimConfigValue(value));
   if (lower == "true") return true;
   if (lower == "false") return false;
   return std::nullopt;
@@ -75,11 +75,7 @@ Status CheckInteger(const ConfigKey& key, std::string_view value, int64_t lowest
 
 }  // namespace
 
-std::string_view TrimConfigValue(std::string_view value) {
-  while (!value.empty() && IsBlank(value.front())) value.remove_prefix(1);
-  while (!value.empty() && IsBlank(value.back())) value.remove_suffix(1);
-  return value;
-}
+std::string_view TrimConfigValue(std::string_view value) { return TrimIf(value, IsBlank); }
 
 std::optional<int64_t> ParseConfigInteger(std::string_view value) { return ParseWhole<int64_t>(value); }
 std::optional<double> ParseConfigDouble(std::string_view value) { return ParseWhole<double>(value); }

@@ -2,8 +2,9 @@
 #include "kernel/security/acl_names.h"
 
 #include <array>
-#include <cctype>
 #include <format>
+
+#include "kernel/base/ascii.h"
 
 namespace chronik::security {
 namespace {
@@ -28,8 +29,8 @@ constexpr auto NamesOf(AclOperation) {
 
 std::string LettersOf(std::string_view name) {
   std::string letters;
-  for (const unsigned char c : name) {
-    if (c != '_' && c != '-') letters += static_cast<char>(std::tolower(c));
+  for (const char c : name) {
+    if (c != '_' && c != '-') letters += LowerLetter(c);
   }
   return letters;
 }

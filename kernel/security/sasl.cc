@@ -3,7 +3,8 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
+
+#include "kernel/base/ascii.h"
 
 namespace chronik::security {
 namespace {
@@ -13,9 +14,7 @@ constexpr char kBearerSeparator = '\x01';
 
 // The value of "auth": the scheme, in any case, then the token.
 std::optional<std::string_view> TokenOf(std::string_view value) {
-  const auto same_letter = [](unsigned char a, unsigned char b) { return std::tolower(a) == b; };
-  if (!std::ranges::equal(TakeField(value, ' ').value_or(""), std::string_view("bearer"), same_letter))
-    return std::nullopt;
+  if (!EqualsIgnoringCase(TakeField(value, ' ').value_or(""), "bearer")) return std::nullopt;
   const size_t begin = value.find_first_not_of(' ');
   return begin == std::string_view::npos ? std::nullopt : std::optional(value.substr(begin));
 }

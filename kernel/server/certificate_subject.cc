@@ -5,8 +5,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <memory>
+
+#include "kernel/base/ascii.h"
 
 namespace chronik::server {
 namespace {
@@ -51,9 +52,7 @@ std::string PrintAttribute(const X509_NAME_ENTRY* entry) {
   }
   std::array<char, 128> oid{};
   OBJ_obj2txt(oid.data(), oid.size(), type, 1);
-  std::string hex = PrintValue(value, ASN1_STRFLGS_DUMP_ALL | ASN1_STRFLGS_DUMP_DER);
-  std::ranges::transform(hex, hex.begin(), [](unsigned char c) { return std::tolower(c); });
-  return oid.data() + ('=' + hex);
+  return oid.data() + ('=' + ToLower(PrintValue(value, ASN1_STRFLGS_DUMP_ALL | ASN1_STRFLGS_DUMP_DER)));
 }
 
 }  // namespace

@@ -3,7 +3,8 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(CARES REQUIRED IMPORTED_TARGET libcares)
 chronik_library(discovery_dns_core
   SOURCES dns_discovery.cc srv_answer.cc srv_query.cc
-  PUBLIC chronik_sdk PkgConfig::CARES Threads::Threads)
+  PUBLIC chronik_sdk PkgConfig::CARES Threads::Threads
+  PRIVATE Boost::boost)
 chronik_alone(srv_query.cc)  # names of srv_answer.cc
 set_target_properties(discovery_dns_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 chronik_plugin(discovery_dns SOURCES plugin.cc LIBS discovery_dns_core)

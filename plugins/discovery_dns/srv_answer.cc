@@ -3,6 +3,8 @@
 
 #include <ares.h>
 
+#include <boost/algorithm/string/case_conv.hpp>
+#include <locale>
 #include <memory>
 
 #include <chronik/sdk/guard.h>
@@ -56,13 +58,6 @@ class MessageReader {
   size_t at_ = 0;
 };
 
-std::string LowerCase(std::string name) {
-  for (char& c : name) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return name;
-}
-
 SrvRecord ReadSrv(MessageReader& reader, uint32_t ttl_s, size_t size) {
   const size_t end = reader.at() + size;
   SrvRecord record;
@@ -70,7 +65,7 @@ SrvRecord ReadSrv(MessageReader& reader, uint32_t ttl_s, size_t size) {
   record.priority = reader.U16();
   record.weight = reader.U16();
   record.port = reader.U16();
-  record.target = LowerCase(reader.Name());
+  record.target = boost::algorithm::to_lower_copy(reader.Name(), std::locale::classic());
   if (reader.at() != end) throw Error(CHR_E_CORRUPT, "an SRV record whose length is wrong");
   return record;
 }

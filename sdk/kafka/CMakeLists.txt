@@ -12,7 +12,7 @@ set(modules
   tools/client/aws_credentials tools/client/client_config tools/client/kafka_connection tools/client/kafka_login
   tools/client/msk_token tools/client/oauth_settings tools/client/properties tools/client/scram_client
   tools/client/token_cache tools/client/token_endpoint tools/client/token_request tools/client/token_source)
-set(headers kernel/base/endian.h kernel/base/utf8.h sdk/kafka/client.h sdk/kafka/messages.h tools/client/failure.h)
+set(headers kernel/base/ascii.h kernel/base/endian.h kernel/base/utf8.h sdk/kafka/client.h sdk/kafka/messages.h tools/client/failure.h)
 set(codecs api_versions describe_acls describe_configs describe_share_group_offsets fetch list_groups list_offsets metadata
   offset_fetch sasl_authenticate sasl_handshake)
 

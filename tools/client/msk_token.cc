@@ -4,7 +4,7 @@
 #include <map>
 #include <string_view>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 #include "kernel/security/crypto.h"
 
 namespace chronik::client {
@@ -33,7 +33,7 @@ std::string SignMskToken(const sdk::AwsKeys& keys, const std::string& region, st
 // For example b-1.shop.ab12cd.c2.kafka.eu-west-1.amazonaws.com, or
 // boot-ab12.c2.kafka-serverless.eu-west-1.amazonaws.com.
 std::string MskRegionOf(const std::string& servers) {
-  const std::string text = config::ToLower(servers);
+  const std::string text = ToLower(servers);
   for (const std::string_view service : {".kafka.", ".kafka-serverless."}) {
     for (size_t at = text.find(service); at != std::string::npos; at = text.find(service, at + 1)) {
       const size_t begin = at + service.size();

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "kernel/base/ascii.h"
 #include "kernel/base/printable.h"
-#include "kernel/config/text.h"
 #include "tools/client/failure.h"
 #include "tools/client/msk_token.h"
 
@@ -74,7 +74,7 @@ std::string WithoutKafkaPackage(const std::string& name) {
 void CheckChoice(const Property& property, const std::string& where) {
   std::string list;
   for (const std::string_view choice : ChoicesOf(property.key)) {
-    if (config::ToLower(WithoutKafkaPackage(property.java)) == config::ToLower(choice)) return;
+    if (ToLower(WithoutKafkaPackage(property.java)) == ToLower(choice)) return;
     list += (list.empty() ? "" : " or ") + std::string(choice);
   }
   throw Failure(kUsage,
@@ -142,8 +142,7 @@ std::map<std::string, std::string> ParseExtensions(const std::string& text) {
   std::istringstream list(text);
   for (std::string pair; std::getline(list, pair, ',');) {
     const size_t equals = pair.find('=');
-    extensions.emplace(config::Trim(pair.substr(0, equals)),
-                       config::Trim(equals == std::string::npos ? "" : pair.substr(equals + 1)));
+    extensions.emplace(Trim(pair.substr(0, equals)), Trim(equals == std::string::npos ? "" : pair.substr(equals + 1)));
   }
   return extensions;
 }
@@ -163,7 +162,7 @@ bool OAuthSettings::Set(const Property& property, const std::string& where) {
   } else if (key == "sasl.oauthbearer.client.id" || key == "sasl.oauthbearer.client.credentials.client.id") {
     client_id = value;
   } else if (key == "sasl.oauthbearer.client.secret") {
-    client_secret = config::Trim(property.literal);
+    client_secret = Trim(property.literal);
   } else if (key == "sasl.oauthbearer.client.credentials.client.secret") {
     client_secret = value;
   } else if (key == "sasl.oauthbearer.scope") {
@@ -171,8 +170,8 @@ bool OAuthSettings::Set(const Property& property, const std::string& where) {
   } else if (key == "sasl.oauthbearer.extensions") {
     extensions = ParseExtensions(value);
   } else if (key == "sasl.oauthbearer.header.urlencode") {
-    encodes_header = config::ToLower(value) == "true";
-    if (!encodes_header && config::ToLower(value) != "false")
+    encodes_header = ToLower(value) == "true";
+    if (!encodes_header && ToLower(value) != "false")
       throw Failure(kUsage, std::format("{}: {} must be true or false, not '{}'", where, key, value));
   } else if (key == "https.ca.location") {
     ca_location = value;

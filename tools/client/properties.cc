@@ -6,7 +6,7 @@
 #include <iomanip>
 #include <sstream>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 
 namespace chronik::client {
 namespace {
@@ -83,7 +83,7 @@ std::vector<Property> ParseJavaProperties(const std::string& text) {
     const size_t key_end = std::min(line.find_first_of("=: \t\f"), line.size());
     size_t value = line.find_first_not_of(kBlanks, key_end);
     if (value != std::string::npos && (line[value] == '=' || line[value] == ':')) ++value;
-    const std::string literal(config::Trim(std::string_view(line).substr(std::min(value, line.size()))));
+    const std::string literal(Trim(std::string_view(line).substr(std::min(value, line.size()))));
     properties.push_back({first, line.substr(0, key_end), literal, WithoutJavaEscapes(literal)});
   }
   return properties;
@@ -94,13 +94,13 @@ std::vector<Property> ParseProperties(const std::string& text) {
   std::istringstream in = PropertyLines(text);
   int number = 0;
   for (std::string line; NextPropertyLine(in, line, number);) {
-    const std::string_view content = config::Trim(line);
+    const std::string_view content = Trim(line);
     if (content.empty() || content.starts_with('#') || content.starts_with('!')) continue;
     Property& property = properties.emplace_back();
     property.line = number;
     const size_t separator = line.find_first_of("=:");
     if (separator == std::string::npos || line.find('\0') != std::string::npos) continue;
-    property.key = config::Trim(std::string_view(line).substr(0, separator));
+    property.key = Trim(std::string_view(line).substr(0, separator));
     std::string value = property.literal = line.substr(separator + 1);
     // In `key = value` and `key: value`, the blanks belong to the separator.
     if (line[separator] == ':' || !line.substr(0, separator).ends_with(property.key))
@@ -108,8 +108,8 @@ std::vector<Property> ParseProperties(const std::string& text) {
     // A password of librdkafka's may end in a backslash.
     const bool is_literal = property.key.ends_with(".password") || property.key == "sasl.oauthbearer.client.secret";
     while (!is_literal && IsContinued(value) && NextPropertyLine(in, line, number))
-      value.replace(value.size() - 1, 1, config::Trim(line));
-    property.java = WithoutJavaEscapes(config::Trim(value));
+      value.replace(value.size() - 1, 1, Trim(line));
+    property.java = WithoutJavaEscapes(Trim(value));
   }
   return properties;
 }
@@ -125,7 +125,7 @@ std::map<std::string, std::string> JaasOptions(const std::string& config) {
     std::string value;
     in >> std::quoted(value, first == '\'' ? '\'' : '"');
     if (first != '"' && first != '\'' && value.ends_with(';')) value.pop_back();
-    options[std::string(config::Trim(key))] = value;
+    options[std::string(Trim(key))] = value;
   }
   return options;
 }

@@ -9,7 +9,7 @@
 #include <memory>
 #include <utility>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/listener_probe.h"
 #include "tools/ctl/output.h"
@@ -62,8 +62,8 @@ void KeepChosenListeners(const std::vector<std::string>& chosen, std::map<std::s
   for (const auto& [name, addresses] : all) names += (names.empty() ? "" : ", ") + name;
   std::map<std::string, AddressesByNode> kept;
   for (const std::string& wanted : chosen) {
-    const auto found = std::ranges::find_if(
-        all, [&wanted](const auto& one) { return config::ToLower(one.first) == config::ToLower(wanted); });
+    const auto found =
+        std::ranges::find_if(all, [&wanted](const auto& one) { return ToLower(one.first) == ToLower(wanted); });
     if (found == all.end()) throw Failure(kNotFound, std::format("there is no listener '{}', only {}", wanted, names));
     kept.insert(*found);
   }

@@ -2,11 +2,10 @@
 #include "tools/ctl/config_commands.h"
 
 #include <algorithm>
-#include <cctype>
 #include <iostream>
 #include <memory>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 #include "kernel/metadata/dynamic_config.h"
 #include "tools/ctl/configs.h"
 #include "tools/ctl/kafka_cluster.h"
@@ -122,7 +121,7 @@ void AddConfigCommands(CLI::App* parent, const LinePtr& line, ConfigOwner owner,
 }
 
 int BrokerLogLevel(const Globals& globals, std::string level) {
-  std::ranges::transform(level, level.begin(), [](unsigned char letter) { return std::toupper(letter); });
+  level = ToUpper(level);
   const KafkaCluster cluster(globals);
   Json::Value out;
   Table table({"NODE", "LEVEL"});
@@ -132,7 +131,7 @@ int BrokerLogLevel(const Globals& globals, std::string level) {
     const auto described = DescribeConfigs(cluster.At(node), ConfigOwner::kLogger, {name});
     Json::Value& one = out["brokers"].append(Json::Value());
     one["node"] = node;
-    one["level"] = config::ToLower(described.at(name).at(0).value.value_or(""));
+    one["level"] = ToLower(described.at(name).at(0).value.value_or(""));
     table.Add({name, Text(one["level"])});
   }
   return PrintOutcome(globals, out, table);

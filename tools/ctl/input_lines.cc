@@ -5,7 +5,7 @@
 #include <format>
 #include <utility>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 #include "tools/ctl/position.h"
 
 namespace chronik::ctl {
@@ -20,7 +20,7 @@ Number NaturalField(const std::string& text, const std::string& what) {
   return number;
 }
 
-bool IsBlank(std::string_view text) { return config::Trim(text).empty(); }
+bool IsBlank(std::string_view text) { return Trim(text).empty(); }
 
 void RefuseWrongTimestamp(const InputMessage& message) {
   if (!message.timestamp_ms) return;

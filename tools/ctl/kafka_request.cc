@@ -5,7 +5,7 @@
 #include <chrono>
 #include <sstream>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 #include "tools/client/kafka_login.h"
 #include "tools/ctl/destination.h"
 #include "tools/ctl/where.h"
@@ -18,7 +18,7 @@ namespace {
 // Kafka's clients also take "a:9092, SSL://b:9092".
 std::string BareAddress(std::string_view server) {
   if (const size_t at = server.find("://"); at != std::string_view::npos) server.remove_prefix(at + 3);
-  return std::string(config::Trim(server));
+  return std::string(Trim(server));
 }
 
 }  // namespace
@@ -34,7 +34,7 @@ void AskOne(const std::string& server, const client::ClientConfig& client, std::
     DiagnoseDrop(server, client, deadline);
     throw;
   } catch (const SecurityFailure& failure) {
-    if (config::Trim(client.password) == client.password) throw;
+    if (Trim(client.password) == client.password) throw;
     throw SecurityFailure(std::string(failure.what()) + "; note that the password begins or ends with a space");
   }
 }

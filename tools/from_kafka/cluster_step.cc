@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 #include "kernel/metadata/config_value.h"
 #include "tools/from_kafka/draft.h"
 
@@ -102,7 +102,7 @@ void TranslatePeers(Draft& draft, const std::vector<config::Peer>& peers, const 
 
 bool HasRole(const Draft& draft, const std::string& role) {
   const Setting* const roles = draft.settings.Find("process.roles");
-  return roles != nullptr ? std::ranges::count(Items(config::ToLower(roles->value)), role) != 0 : role == "broker";
+  return roles != nullptr ? std::ranges::count(Items(ToLower(roles->value)), role) != 0 : role == "broker";
 }
 
 std::optional<uint64_t> NodeIdOf(Draft& draft) {

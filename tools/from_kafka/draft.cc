@@ -5,10 +5,10 @@
 #include <format>
 #include <utility>
 
+#include "kernel/base/ascii.h"
 #include "kernel/config/listeners.h"
 #include "kernel/config/node_value.h"
 #include "kernel/config/schema.h"
-#include "kernel/config/text.h"
 
 namespace chronik::from_kafka {
 namespace {
@@ -53,8 +53,8 @@ void Draft::Set(const Setting* setting, const std::string& key, std::string_view
 }
 
 const Setting* Draft::TakeFor(const config::Listener& listener, const std::string& name, const std::string& mechanism) {
-  const std::string own = "listener.name." + config::ToLower(listener.name) + '.';
-  const std::string of_mechanism = config::ToLower(mechanism) + '.' + name;
+  const std::string own = "listener.name." + ToLower(listener.name) + '.';
+  const std::string of_mechanism = ToLower(mechanism) + '.' + name;
   const Setting* found = nullptr;
   for (const std::string& candidate : {name, own + name, own + of_mechanism}) {
     if (const Setting* const setting = settings.Take(candidate)) found = setting;
@@ -81,7 +81,7 @@ const config::Listener* Draft::InterBrokerListener() const {
   for (const std::string& name : named != nullptr ? Items(named->value) : Items("INTERNAL,PLAINTEXT")) {
     if (named == nullptr && name == "INTERNAL" && !settings.of_bitnami()) continue;
     for (const config::Listener& listener : listeners) {
-      if (config::ToLower(listener.name) == config::ToLower(name)) return &listener;
+      if (ToLower(listener.name) == ToLower(name)) return &listener;
     }
   }
   return listeners.empty() ? nullptr : &listeners.front();

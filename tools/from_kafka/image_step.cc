@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "kernel/base/ascii.h"
 #include "kernel/config/initial_topics.h"
-#include "kernel/config/text.h"
 #include "tools/from_kafka/draft.h"
 #include "tools/from_kafka/storage_format.h"
 
@@ -19,7 +19,7 @@ namespace {
 std::optional<Setting> OwnVariable(const Draft& draft, const std::string& variable) {
   const auto found = draft.inputs.environment.find(variable);
   if (found == draft.inputs.environment.end()) return std::nullopt;
-  const std::string value(config::Trim(found->second));
+  const std::string value(Trim(found->second));
   return value.empty() ? std::nullopt : std::optional(Setting{"", value, variable, value});
 }
 
@@ -63,7 +63,7 @@ const Setting* TakeWithFile(Draft& draft, const std::string& name) {
   if (const Setting* const path = draft.settings.Take(name + ".file")) {
     const std::optional<std::string> text = draft.inputs.read_file(path->literal);
     if (!text) draft.Refuse(path, Quoted(path->literal) + " cannot be read");
-    const std::string value(config::Trim(text.value_or("")));
+    const std::string value(Trim(text.value_or("")));
     if (!value.empty()) draft.settings.Imply({name, value, path->where, value});
   }
   const Setting* const setting = draft.settings.Take(name);
@@ -117,7 +117,7 @@ void TranslateBitnamiTls(Draft& draft) {
   }
   const Setting* const type = draft.settings.Take("tls.type");
   draft.Note(Outcome::kNeedless, type);
-  const bool pem = type != nullptr && config::ToLower(type->value) == "pem";
+  const bool pem = type != nullptr && ToLower(type->value) == "pem";
   for (const std::string folder : {"/bitnami/kafka/config/certs/", "/opt/bitnami/kafka/config/certs/"}) {
     const std::string keystore = folder + (pem ? "kafka.keystore.pem" : "kafka.keystore.jks");
     const std::string truststore = folder + (pem ? "kafka.truststore.pem" : "kafka.truststore.jks");
@@ -159,7 +159,7 @@ void RefuseCommands(Draft& draft) {
 void TranslateLogLevel(Draft& draft) {
   const Setting* const setting = draft.settings.Take("log4j.root.loglevel");
   if (setting == nullptr) return;
-  const std::string level = config::ToLower(setting->value);
+  const std::string level = ToLower(setting->value);
   const bool below_debug = level == "trace" || level == "all";
   const bool above_error = level == "fatal" || level == "off";
   // Log4j takes any other word for its default.

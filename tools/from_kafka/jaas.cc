@@ -5,7 +5,7 @@
 #include <sstream>
 #include <utility>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 #include "tools/client/properties.h"
 
 namespace chronik::from_kafka {
@@ -42,7 +42,7 @@ std::optional<JaasSections> ParseJaas(std::string_view text) {
     if (opaque > 0) {
       pending += text.starts_with('/') ? " " : text.substr(0, opaque);
     } else if (text.front() == '{') {
-      section = config::Trim(std::exchange(pending, ""));
+      section = Trim(std::exchange(pending, ""));
     } else if (text.front() == ';' || text.front() == '}') {
       AddJaasEntry(std::exchange(pending, ""), sections[section]);
       if (text.front() == '}') section.clear();

@@ -9,12 +9,12 @@
 #include <utility>
 #include <vector>
 
+#include "kernel/base/ascii.h"
 #include "kernel/config/kafka_names.h"
 #include "kernel/config/kafka_values.h"
 #include "kernel/config/keyless_settings.h"
 #include "kernel/config/listeners.h"
 #include "kernel/config/schema.h"
-#include "kernel/config/text.h"
 #include "tools/from_kafka/draft.h"
 
 namespace chronik::from_kafka {
@@ -76,7 +76,7 @@ void TranslateLists(Draft& draft) {
   }
   const Setting* const setting = draft.settings.Take("group.coordinator.rebalance.protocols");
   if (setting == nullptr) return;
-  const std::vector<std::string> protocols = Items(config::ToLower(setting->value));
+  const std::vector<std::string> protocols = Items(ToLower(setting->value));
   draft.Set(setting, "groups.consumer_protocol", std::ranges::count(protocols, "consumer") != 0 ? "true" : "false");
   if (std::ranges::count(protocols, "streams") == 0) draft.Set(setting, "streams.enabled", "false");
 }
@@ -104,11 +104,11 @@ void FitLimits(Draft& draft) {
 std::optional<std::string> NameAtListener(const Draft& draft, const std::string& name) {
   if (!name.starts_with(kListenerPrefix)) return name;
   for (const config::Listener& listener : draft.listeners) {
-    const std::string own = std::string(kListenerPrefix) + config::ToLower(listener.name) + '.';
+    const std::string own = std::string(kListenerPrefix) + ToLower(listener.name) + '.';
     if (!name.starts_with(own)) continue;
     const std::string rest = name.substr(own.size());
     const std::string first = rest.substr(0, rest.find('.'));
-    const auto is_it = [&first](const std::string& mechanism) { return config::ToLower(mechanism) == first; };
+    const auto is_it = [&first](const std::string& mechanism) { return ToLower(mechanism) == first; };
     return std::ranges::any_of(MechanismsAt(draft, listener), is_it) ? rest.substr(first.size() + 1) : rest;
   }
   return std::nullopt;
@@ -140,7 +140,7 @@ void Judge(Draft& draft, const Setting& setting, const config::KafkaNames& keyed
     return draft.Refuse(&setting, "chronik limits the connections of all listeners together");
   if (row == nullptr) return draft.Note(keyed.contains(*name) ? Outcome::kNeedless : Outcome::kIgnored, &setting);
   const auto is_given = [&setting](const auto value) {
-    return config::ToLower({value.begin(), value.end()}) == config::ToLower(setting.value);
+    return ToLower({value.begin(), value.end()}) == ToLower(setting.value);
   };
   if (row->kind != kFixed || LacksProtocolOf(draft, *name) ||
       std::ranges::any_of(std::views::split(row->values, '|'), is_given))

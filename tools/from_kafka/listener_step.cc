@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 #include "tools/from_kafka/draft.h"
 
 namespace chronik::from_kafka {
@@ -16,11 +16,6 @@ struct Endpoint {
   config::HostPort address;
 };
 
-std::string Upper(std::string text) {
-  std::ranges::transform(text, text.begin(), [](unsigned char c) { return std::toupper(c); });
-  return text;
-}
-
 bool IsProtocol(const std::string& name) {
   return name == "PLAINTEXT" || name == "SSL" || name == "SASL_PLAINTEXT" || name == "SASL_SSL";
 }
@@ -32,7 +27,7 @@ std::vector<Endpoint> Endpoints(Draft& draft, const Setting* setting) {
   for (const std::string& item : Items(setting->value)) {
     const size_t scheme = item.find("://");
     const std::string rest = scheme != std::string::npos ? item.substr(scheme + 3) : "";
-    const std::string name = Upper(item.substr(0, scheme));
+    const std::string name = ToUpper(item.substr(0, scheme));
     const auto address = config::ParseHostPort(rest.starts_with(':') ? kAnyHost + rest : rest);
     const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '-'; };
     if (!address.ok() || name.empty() || !std::ranges::all_of(name, fits)) {
@@ -79,7 +74,7 @@ std::map<std::string, std::string> Protocols(Draft& draft) {
   const Setting* const setting = draft.settings.Take("listener.security.protocol.map");
   if (setting == nullptr) return protocols;
   for (const std::string& item : Items(setting->value)) {
-    const std::vector<std::string> pair = Items(Upper(item), ':');
+    const std::vector<std::string> pair = Items(ToUpper(item), ':');
     if (pair.size() != 2 || !IsProtocol(pair[1]) || protocols.emplace(pair[0], pair[1]).first->second != pair[1])
       draft.Refuse(setting, Quoted(item) + " is not a listener's one NAME:PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL");
   }
@@ -105,7 +100,7 @@ void TranslateListeners(Draft& draft) {
     advertised = FormerEndpoint(draft, "advertised.", plain->address.port);
   std::map<std::string, std::string> protocols = Protocols(draft);
   const Setting* const named = draft.settings.Take("controller.listener.names");
-  const std::vector<std::string> controllers = Items(named != nullptr ? Upper(named->value) : "CONTROLLER");
+  const std::vector<std::string> controllers = Items(named != nullptr ? ToUpper(named->value) : "CONTROLLER");
   draft.Note(Outcome::kNeedless, named);
   const Setting* const advertising = draft.settings.Find("advertised.listeners");
   const Setting* const source =
@@ -117,7 +112,7 @@ void TranslateListeners(Draft& draft) {
     if (!protocols.contains(name)) draft.Refuse(source, "listener.security.protocol.map lacks the listener " + name);
     const auto told = std::ranges::find(advertised, name, &Endpoint::name);
     config::Listener listener{name, address, told != advertised.end() ? told->address : address,
-                              config::ToLower(protocols[name])};
+                              ToLower(protocols[name])};
     if (listener.advertised.IsWildcard() && !controller) AdvertiseOwnName(draft, listener);
     (controller ? draft.controller_listeners : draft.listeners).push_back(std::move(listener));
   }
@@ -137,8 +132,8 @@ void FinishListeners(Draft& draft) {
     // Java serves both families at the wildcard address.
     if (listener.listen.host == kAnyHost && !only_ipv4) listener.listen.host = "::";
     // chronik refuses a name that is that of another protocol.
-    if (IsProtocol(listener.name) && listener.name != Upper(listener.protocol))
-      listener.name += "_AS_" + Upper(listener.protocol);
+    if (IsProtocol(listener.name) && listener.name != ToUpper(listener.protocol))
+      listener.name += "_AS_" + ToUpper(listener.protocol);
   }
 }
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 #include "tools/from_kafka/draft.h"
 
 namespace chronik::from_kafka {
@@ -49,7 +49,7 @@ std::string InlinePem(Draft& draft, const config::Listener& listener, const std:
 
 // Java's type JKS also reads PKCS#12, so only the content tells a file that chronik cannot read.
 void CheckFormat(Draft& draft, const Setting* named, const std::string& path, const Setting* type) {
-  const std::string format = type != nullptr ? config::ToLower(type->value) : "jks";
+  const std::string format = type != nullptr ? ToLower(type->value) : "jks";
   if (type != nullptr && format != "pem" && format != "pkcs12" && format != "jks")
     draft.Refuse(type, Quoted(type->value) + " is not PEM or PKCS12");
   const std::string advice = "convert it with `keytool -importkeystore -deststoretype pkcs12`";
@@ -81,7 +81,7 @@ std::string PasswordPath(Draft& draft, const config::Listener& listener, const s
 std::string ClientAuthOf(Draft& draft, const config::Listener& listener) {
   const Setting* const setting = TakeTls(draft, listener, "ssl.client.auth");
   if (setting == nullptr || (listener.sasl() && setting->name == "ssl.client.auth")) return "";
-  const std::string mode = config::ToLower(setting->value);
+  const std::string mode = ToLower(setting->value);
   if (mode != "required" && mode != "requested" && mode != "none")
     draft.Refuse(setting, Quoted(setting->value) + " is not required, requested or none");
   return mode == "none" ? "" : mode;

@@ -10,8 +10,8 @@
 #include <string>
 #include <utility>
 
+#include "kernel/base/ascii.h"
 #include "kernel/config/scope.h"
-#include "kernel/config/text.h"
 #include "kernel/security/crypto.h"
 #include "tools/from_kafka/draft.h"
 
@@ -36,7 +36,7 @@ Rights RightsOf(const Draft& draft) {
     const Setting* const setting = draft.settings.Find(name);
     return setting != nullptr ? setting->value : "";
   };
-  return {!value("authorizer.class.name").empty(), config::ToLower(value("allow.everyone.if.no.acl.found")) == "true",
+  return {!value("authorizer.class.name").empty(), ToLower(value("allow.everyone.if.no.acl.found")) == "true",
           Items(value("super.users"), ';')};
 }
 

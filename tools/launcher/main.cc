@@ -15,8 +15,8 @@
 #include <iterator>
 #include <system_error>
 
+#include "kernel/base/ascii.h"
 #include "kernel/config/node_value.h"
-#include "kernel/config/text.h"
 #include "tools/from_kafka/kafka_settings.h"
 #include "tools/from_kafka/source.h"
 #include "tools/from_kafka/storage_format.h"
@@ -125,7 +125,7 @@ std::optional<Error> FindCluster(const Options& options, const from_kafka::Seeke
   const std::vector<std::string> directories = from_kafka::Translate(inputs).kafka_directories;
   if (directories.empty() || !KafkaDataIn(directories).empty()) return std::nullopt;
   const std::string path = directories.front() + from_kafka::kVotersFile;
-  std::string voters(config::Trim(inputs.read_file(path).value_or("")));
+  std::string voters(Trim(inputs.read_file(path).value_or("")));
   if (!IdAmong(seeker, voters)) {
     // A node that has run without the file is a single one.
     if (voters.empty() && (HoldsNode(directories.front()) || HoldsNode(options.default_data_dir))) return std::nullopt;

@@ -4,7 +4,7 @@
 #include <format>
 #include <span>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 #include "kernel/metadata/owners.h"
 #include "kernel/protocol/generated/create_partitions.h"
 #include "kernel/protocol/generated/create_topics.h"
@@ -40,9 +40,8 @@ bool DevBrokerLacks(const Globals& globals, const std::string& config) {
 }
 
 bool HasConfig(const DescribedConfigs& configs, const std::string& name, const std::string& value) {
-  return std::ranges::any_of(configs, [&](const auto& each) {
-    return each.name == name && config::ToLower(config::Trim(each.value.value_or(""))) == value;
-  });
+  return std::ranges::any_of(
+      configs, [&](const auto& each) { return each.name == name && ToLower(Trim(each.value.value_or(""))) == value; });
 }
 
 std::map<std::string, LiveTopic> ReadTopics(const Globals& globals,

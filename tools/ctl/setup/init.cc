@@ -8,10 +8,10 @@
 #include <format>
 #include <memory>
 
+#include "kernel/base/ascii.h"
 #include "kernel/base/printable.h"
 #include "kernel/base/shell_word.h"
 #include "kernel/config/node_value.h"
-#include "kernel/config/text.h"
 #include "kernel/security/crypto.h"
 #include "kernel/security/users_text.h"
 #include "tools/ctl/output.h"
@@ -55,7 +55,7 @@ std::string CheckedHost(const std::string& host) {
   const auto address = config::ParseHostPort((is_bare_ipv6 ? "[" + host + "]" : host) + ":1");
   if (!address.ok() || address->IsWildcard() || (LooksLikeIpv4(host) && !IsIpv4(host)) || host.contains('/'))
     throw Failure(kUsage, "'" + host + "' is not the name or the IP address of a host; a port goes into --port");
-  return config::ToLower(address->host);
+  return ToLower(address->host);
 }
 
 std::vector<config::Peer> InitialNodes(const InitOptions& options) {
