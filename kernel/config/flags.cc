@@ -8,78 +8,123 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <list>
 #include <string_view>
 
 #include "kernel/config/nearest.h"
-
-DEFINE_string(config, "", "Read this configuration file: TOML, or JSON if it ends in .json.");
-DEFINE_string(cluster_config, "", "Read the cluster's keys from a second file.");
-DEFINE_string(node_id, "", "This node's id (cluster.node_id).");
-DEFINE_string(listen, "", "Where Kafka clients connect (broker.listen).");
-DEFINE_string(advertised_listener, "", "Where Kafka clients are told to connect (broker.advertised_listener).");
-DEFINE_string(rpc_listen, "", "Where other nodes connect (broker.rpc_listen).");
-DEFINE_string(http_listen, "", "Where health and metrics are served (broker.http_listen).");
-DEFINE_string(data_dir, "", "Where this node stores everything (broker.data_dir).");
-DEFINE_string(check_plugins, "", "How plugins are held to their contract (plugins.checks): off, report or full.");
-DEFINE_string(plugin_dir, "", "Where plugins are looked for (broker.plugin_dir).");
-DEFINE_bool(dev, false, "Run a throw-away broker for tests, and print its address. Its data is deleted when it ends.");
-DEFINE_bool(trust_environment, false,
-            "For development: accept plugins that others may change, and LD_ or unknown CHRONIK_ variables.");
-DEFINE_string(apply, "", "With --dev: create the topics, users, ACLs, quotas and queues of this file first.");
-DEFINE_bool(restore, false, "Found a new cluster in an empty data directory from the archive in the snapshot sink.");
-DEFINE_string(restore_from, "", "The same, if the sink holds several clusters.");
-DEFINE_bool(restore_skip_damaged, false, "With --restore: start each partition after its last damaged chunk.");
-DEFINE_bool(check_config, false, "Check the configuration, report every problem, and end.");
-DEFINE_string(explain, "", "Print all about a key (broker.listen) or a section (broker), and end.");
-DEFINE_bool(print_config, false, "Print every value and where it comes from, and end.");
-DEFINE_bool(list_plugins, false, "Print the plugins there are, and end.");
-DEFINE_bool(version_compat, false,
-            "Print the formats that this release reads and writes, and end. With =v5.x: serve, and support no cluster "
-            "version above 5.");
-DEFINE_bool(generate_config_docs, false, "Print docs/configuration.md, and end.");
 
 namespace chronik::config {
 namespace {
 
 using Action = CommandLine::Action;
 
-// What a flag does besides being set.
 struct FlagRow {
-  std::string_view name;   // as people type it; gflags has underscores instead
-  std::string_view value;  // the value's name for --help; empty: a switch
+  std::string_view name;        // as people type it; gflags has underscores instead
+  std::string_view value = {};  // the value's name for --help; empty: a switch
+  const char* doc;
   Action action = Action::kServe;
   bool overrides = false;  // a key of the registry
+  void (*set)(CommandLine& out, std::string_view text) = nullptr;
+
+  bool belongs_to_gflags() const { return action == Action::kHelp || action == Action::kVersion; }
 };
 
-constexpr std::array<FlagRow, 24> kFlags = {{{"config", "FILE"},
-                                             {"cluster-config", "FILE"},
-                                             {"node-id", "N", Action::kServe, true},
-                                             {"listen", "HOST:PORT", Action::kServe, true},
-                                             {"advertised-listener", "HOST:PORT", Action::kServe, true},
-                                             {"rpc-listen", "HOST:PORT", Action::kServe, true},
-                                             {"http-listen", "HOST:PORT", Action::kServe, true},
-                                             {"data-dir", "DIR", Action::kServe, true},
-                                             {"plugin-dir", "DIR", Action::kServe, true},
-                                             {"check-plugins", "LEVEL", Action::kServe, true},
-                                             {"dev", ""},
-                                             {"apply", "FILE"},
-                                             {"trust-environment", ""},
-                                             {"restore", ""},
-                                             {"restore-from", "CLUSTER_ID"},
-                                             {"restore-skip-damaged", ""},
-                                             {"check-config", "", Action::kCheckConfig},
-                                             {"explain", "KEY", Action::kExplain},
-                                             {"print-config", "", Action::kPrintConfig},
-                                             {"list-plugins", "", Action::kListPlugins},
-                                             {"version-compat", "", Action::kVersionCompat},
-                                             {"generate-config-docs", "", Action::kGenerateConfigDocs},
-                                             {"version", "", Action::kVersion},
-                                             {"help", "", Action::kHelp}}};
+constexpr auto kFlags = std::to_array<FlagRow>({
+    {.name = "config", .value = "FILE", .doc = "Read this configuration file: TOML, or JSON if it ends in .json."},
+    {.name = "cluster-config", .value = "FILE", .doc = "Read the cluster's keys from a second file."},
+    {.name = "node-id", .value = "N", .doc = "This node's id (cluster.node_id).", .overrides = true},
+    {.name = "listen", .value = "HOST:PORT", .doc = "Where Kafka clients connect (broker.listen).", .overrides = true},
+    {.name = "advertised-listener",
+     .value = "HOST:PORT",
+     .doc = "Where Kafka clients are told to connect (broker.advertised_listener).",
+     .overrides = true},
+    {.name = "rpc-listen",
+     .value = "HOST:PORT",
+     .doc = "Where other nodes connect (broker.rpc_listen).",
+     .overrides = true},
+    {.name = "http-listen",
+     .value = "HOST:PORT",
+     .doc = "Where health and metrics are served (broker.http_listen).",
+     .overrides = true},
+    {.name = "data-dir",
+     .value = "DIR",
+     .doc = "Where this node stores everything (broker.data_dir).",
+     .overrides = true},
+    {.name = "plugin-dir",
+     .value = "DIR",
+     .doc = "Where plugins are looked for (broker.plugin_dir).",
+     .overrides = true},
+    {.name = "check-plugins",
+     .value = "LEVEL",
+     .doc = "How plugins are held to their contract (plugins.checks): off, report or full.",
+     .overrides = true},
+    {.name = "dev",
+     .doc = "Run a throw-away broker for tests, and print its address. Its data is deleted when it ends.",
+     .set = [](CommandLine& out, std::string_view) { out.dev = out.trusts_environment = true; }},
+    {.name = "apply",
+     .value = "FILE",
+     .doc = "With --dev: create the topics, users, ACLs, quotas and queues of this file first.",
+     .set = [](CommandLine& out, std::string_view text) { out.apply = text; }},
+    {.name = "trust-environment",
+     .doc = "For development: accept plugins that others may change, and LD_ or unknown CHRONIK_ variables.",
+     .set = [](CommandLine& out, std::string_view) { out.trusts_environment = true; }},
+    {.name = "restore",
+     .doc = "Found a new cluster in an empty data directory from the archive in the snapshot sink.",
+     .set = [](CommandLine& out, std::string_view) { out.restore = out.restore.value_or(""); }},
+    {.name = "restore-from",
+     .value = "CLUSTER_ID",
+     .doc = "The same, if the sink holds several clusters.",
+     .set = [](CommandLine& out, std::string_view text) { out.restore = text; }},
+    {.name = "restore-skip-damaged",
+     .doc = "With --restore: start each partition after its last damaged chunk.",
+     .set = [](CommandLine& out, std::string_view) { out.restore_skips_damage = true; }},
+    {.name = "check-config",
+     .doc = "Check the configuration, report every problem, and end.",
+     .action = Action::kCheckConfig},
+    {.name = "explain",
+     .value = "KEY",
+     .doc = "Print all about a key (broker.listen) or a section (broker), and end.",
+     .action = Action::kExplain},
+    {.name = "print-config",
+     .doc = "Print every value and where it comes from, and end.",
+     .action = Action::kPrintConfig},
+    {.name = "list-plugins", .doc = "Print the plugins there are, and end.", .action = Action::kListPlugins},
+    {.name = "version-compat",
+     .doc = "Print the formats that this release reads and writes, and end. With =v5.x: serve, and support no cluster "
+            "version above 5.",
+     .action = Action::kVersionCompat},
+    {.name = "generate-config-docs",
+     .doc = "Print docs/configuration.md, and end.",
+     .action = Action::kGenerateConfigDocs},
+    {.name = "version", .doc = "Print the version, and end.", .action = Action::kVersion},
+    {.name = "help", .doc = "Print this text, and end.", .action = Action::kHelp},
+});
 
 std::string GflagsName(std::string_view name) {
   std::string out(name);
   std::replace(out.begin(), out.end(), '-', '_');
   return out;
+}
+
+// Defines a row's flag as DEFINE_string and DEFINE_bool do. gflags keeps pointers to the members.
+struct HeldFlag {
+  explicit HeldFlag(const FlagRow& row) : name(GflagsName(row.name)) {
+    if (row.belongs_to_gflags()) return;
+    if (row.value.empty()) gflags::FlagRegisterer(name.c_str(), row.doc, __FILE__, &on, &default_on);
+    if (!row.value.empty()) gflags::FlagRegisterer(name.c_str(), row.doc, __FILE__, &text, &default_text);
+  }
+
+  std::string name;
+  std::string text;
+  std::string default_text;
+  bool on = false;
+  bool default_on = false;
+};
+
+// Returns whether the text fits the flag's type.
+bool SetInGflags(const FlagRow& row, std::string_view text) {
+  static std::list<HeldFlag> held(kFlags.begin(), kFlags.end());
+  return !gflags::SetCommandLineOption(GflagsName(row.name).c_str(), std::string(text).c_str()).empty();
 }
 
 const FlagRow* FindFlag(std::string_view name) {
@@ -153,20 +198,13 @@ class Scanner {
     const bool compat = row.action == Action::kVersionCompat;
     if (compat) out_.highest_cluster_version = ParseClusterVersion(text);
     if (compat && out_.highest_cluster_version) return;
-    const bool own =
-        row.action != Action::kHelp && row.action != Action::kVersion;  // those two belong to gflags itself
-    if (own && gflags::SetCommandLineOption(GflagsName(row.name).c_str(), std::string(text).c_str()).empty()) {
+    if (!row.belongs_to_gflags() && !SetInGflags(row, text)) {
       return Refuse(flag + " does not take '" + std::string(text) + "'" +
                     (compat ? "; name a cluster version, as in v5.x" : ""));
     }
     if (row.value.empty() && text != "true") return;  // --check-config=false
     if (row.overrides) out_.overrides.emplace(row.name, text);
-    if (row.name == "dev") out_.dev = true;
-    if (row.name == "dev" || row.name == "trust-environment") out_.trusts_environment = true;
-    if (row.name == "apply") out_.apply = text;
-    if (row.name == "restore-from") out_.restore = text;
-    if (row.name == "restore" && !out_.restore) out_.restore = "";
-    if (row.name == "restore-skip-damaged") out_.restore_skips_damage = true;
+    if (row.set != nullptr) row.set(out_, text);
     if (row.action == Action::kServe) return;
     if (out_.action != Action::kServe) return Refuse(flag + " does not go with " + action_flag_);
     out_.action = row.action;
@@ -182,10 +220,6 @@ class Scanner {
   CommandLine out_;
 };
 
-std::string_view OwnDescription(const FlagRow& row) {
-  return row.action == Action::kHelp ? "Print this text, and end." : "Print the version, and end.";
-}
-
 }  // namespace
 
 Result<CommandLine> ParseCommandLine(int argc, const char* const* argv) { return Scanner(argc, argv).Scan(); }
@@ -198,10 +232,7 @@ std::string HelpText() {
   for (const FlagRow& row : kFlags) {
     std::string line = "  --" + std::string(row.name) + (row.value.empty() ? "" : " " + std::string(row.value));
     line.append(line.size() < kTextColumn ? kTextColumn - line.size() : 1, ' ');
-    gflags::CommandLineFlagInfo info;
-    const bool own = row.action != Action::kHelp && row.action != Action::kVersion;
-    const bool known = own && gflags::GetCommandLineFlagInfo(GflagsName(row.name).c_str(), &info);
-    out += line + (known ? info.description : std::string(OwnDescription(row))) + '\n';
+    out += line + row.doc + '\n';
   }
   return out + "\nEvery key, its environment variable and its default: docs/configuration.md, or --explain SECTION.\n";
 }
