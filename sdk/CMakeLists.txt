@@ -14,12 +14,12 @@ target_compile_options(chronik_sdk INTERFACE -fvisibility=hidden)
 chronik_test(sdk_test
   SOURCES test/address_test.cc test/buffer_test.cc test/discovery_test.cc test/exposition_test.cc test/fake_host_test.cc test/guard_test.cc
           test/log_outline_test.cc test/reloadable_test.cc test/snapshot_sink_test.cc test/transport_test.cc test/wrapper_test.cc
-  LIBS chronik_sdk)
+  LIBS chronik_sdk isal)
 
 chronik_alone(test/snapshot_sink_test.cc test/transport_test.cc test/wrapper_test.cc)
 
 chronik_test(sdk_log_ends_test SOURCES test/log_ends_test.cc LIBS chronik_sdk)
-chronik_test(sdk_helpers_test SOURCES test/system_authorities_test.cc test/varint_test.cc LIBS chronik_sdk)
+chronik_test(sdk_helpers_test SOURCES test/system_authorities_test.cc test/text_test.cc test/varint_test.cc LIBS chronik_sdk)
 chronik_test(sdk_auth_test SOURCES test/auth_test.cc LIBS chronik_sdk)
 
 # The package. Its version is that of the interfaces, CHRONIK_SDK_VERSION in version.h.

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "kernel/config/loader.h"
 
+#include <chronik/sdk/text.h>
+
 #include <algorithm>
 
+#include "kernel/base/ascii.h"
 #include "kernel/config/environment.h"
 #include "kernel/config/kafka_names.h"
 #include "kernel/config/nearest.h"
 #include "kernel/config/node_value.h"
 #include "kernel/config/settings.h"
 #include "kernel/config/store_options.h"
-#include "kernel/config/text.h"
 
 namespace chronik::config {
 namespace {
@@ -162,15 +164,21 @@ void Loader::Refuse(std::string_view where, std::string_view name, std::string_v
 }
 
 void Loader::ReadFile(const FileText& file) {
+  std::string text;
+  try {
+    text = sdk::PlainText(file.text);
+  } catch (const sdk::Error& error) {
+    documents_read_ = false;
+    return problems_.push_back(file.path + ": " + error.what());
+  }
   // No TOML document begins with a brace.
-  const size_t first = file.text.find_first_not_of(" \t\r\n\xEF\xBB\xBF");
-  const bool json = file.path.ends_with(".json") || (first != std::string::npos && file.text[first] == '{');
-  const Result<Node> root = json ? ParseJson(file.text) : ParseToml(file.text);
+  const bool json = file.path.ends_with(".json") || Trim(text).starts_with('{');
+  const Result<Node> root = json ? ParseJson(text) : ParseToml(text);
   if (root.ok()) return ReadTable(file, *root, "");
   documents_read_ = false;
   problems_.push_back(file.path + ':' + root.error().message);
   // The file may be a server.properties.
-  std::string_view rest = file.text;
+  std::string_view rest = text;
   for (int number = 1; !rest.empty(); ++number) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(line.size() + 1, rest.size()));

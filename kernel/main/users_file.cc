@@ -9,7 +9,7 @@ namespace chronik::main {
 
 Result<std::vector<metadata::ChangeUser>> ReadUsersFile(const std::string& key, const std::string& file) try {
   constexpr size_t kFileBytesMax = 16 << 20;
-  auto users = security::ParseUsers(sdk::PlainText(sdk::ReadCredentialFile(key, file, kFileBytesMax)));
+  auto users = security::ParseUsers(sdk::ReadTextFile(key, file, kFileBytesMax));
   if (!users.ok()) throw sdk::UnusableFile(key, file, users.error().message);
   return users;
 } catch (const sdk::Error& error) {

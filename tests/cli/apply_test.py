@@ -40,9 +40,9 @@ class FileTest(CtlTest):
         steps = self.ok(*self.there, "--format", "json", "apply", self.file, *flags).json["steps"]
         return [f"{step['action']} {step['object']}" for step in steps]
 
-    def refused(self, text, message, *flags):
+    def refused(self, text, message, *flags, encoding="utf-8"):
         before = self.command("export")
-        self.file.write_text(text)
+        self.file.write_text(text, encoding)
         answer = ctl(*self.there, "apply", self.file, "--execute", *flags)
         self.assertIn(answer.code, (1, 2), answer.out)
         self.assertRegex(answer.err, message)
@@ -110,9 +110,10 @@ class OneNode(FileTest):
         self.assertEqual(tomllib.loads(self.command("export")), {})
         self.assertEqual(self.apply(exported, "--execute"), planned)
         self.assertEqual(self.command("export"), exported)
-        for encoding in ("utf-8", "utf-8-sig", "utf-16"):
+        for encoding in ("utf-8", "utf-8-sig"):
             text = f'prefixes = [""]\n{exported}'.replace("\n", "\r\n").replace('"cleanup.policy"', "cleanup.policy")
             self.assertEqual(self.apply(text.replace("::1", "0::1"), "--prune", encoding=encoding), [])
+        self.refused(exported, "save it as UTF-8", encoding="utf-16")
 
     def test_a_mistake_is_named_by_its_line_and_changes_nothing(self):
         for right, wrong in (("partitions", "partitons"), ("= 6", "= 0"), ("= 6", "= six"), ("86400000", '"soon"'),

@@ -23,12 +23,12 @@ SECRET_FORMS = {
     "comment": lambda text: f"{COMMENT}{text}\n".encode(),
     "blank lines": lambda text: f"\n{text}\n\n".encode(),
     "Notepad": lambda text: BOM + f"{text}\r\n".encode(),
-    "PowerShell": lambda text: f"{text}\r\n".encode("utf-16"),
 }
 # From the certificate, its issuer and its key to the contents of tls_cert_file and tls_key_file.
 KEY_FORMS = {
     "reversed chain": lambda own, issuer, key: (issuer + own, key),
     "joined by cat": lambda own, issuer, key: (BOM + key.strip() + own.strip() + BOM + issuer.replace(b"\n", b"\r\n"),) * 2,
+    "unknown block": lambda own, issuer, key: (b"-----BEGIN NOTE-----\nYWJj\n-----END NOTE-----\n" + own + issuer, key),
     "DER key": lambda own, issuer, key: (own + issuer, openssl("pkey", "-outform", "der", data=key)),
     "encrypted key": lambda own, issuer, key: (own + issuer, openssl("pkey", "-aes256", "-passout", "pass:planted", data=key)),
     "PKCS#12": lambda own, issuer, key: (openssl("pkcs12", "-export", "-passout", "pass:planted", data=key + own + issuer),) * 2,
@@ -104,6 +104,8 @@ class Files(SecurityTest):
         with SecureNode() as node:
             store = self.files / "trust.p12"
             openssl("pkcs12", "-export", "-nokeys", "-in", node.authority.cert, "-passout", "pass:changeit", "-out", store)
+            wide = chronikctl("--data-dir", node.data_dir, "user", "create", "wide", "--password-stdin", data=PASSWORD.encode("utf-16"))
+            self.assertEqual((wide.returncode, b"save it as UTF-8" in wide.stderr), (2, True))
             for user, form in SECRET_FORMS.items():
                 made = chronikctl("--data-dir", node.data_dir, "user", "create", user, "--password-stdin", data=form(PASSWORD))
                 self.assertEqual((made.returncode, made.stderr), (0, b""))
@@ -134,12 +136,21 @@ class Files(SecurityTest):
     def test_the_check_names_each_file_that_stops_the_start(self):
         locked = self.saved_as(KEY_FORMS["encrypted key"]) | {"tls_key_password_file": ""}
         absent, short, nodes = self.files / "absent", self.write("short", "abc\ndef\n"), {"tls": "required"}
+        keyless, damaged = self.files / "keyless.p12", self.write("damaged", self.authority.cert.read_text().replace("\nMI", "\n!!"))
+        openssl("pkcs12", "-export", "-nokeys", "-in", self.authority.cert, "-passout", "pass:planted", "-out", keyless)
+        unlocked = locked | {"tls_key_password_file": self.write("right", "planted\n")}
+        wide = self.files / "wide"
+        wide.write_text(f"{SECRET}\r\n", encoding="utf-16")  # as Windows PowerShell saves it
         cluster = Cluster(1)
         self.addCleanup(cluster.__exit__, None, None, None)
-        for section, options, words in (("transport", nodes | {"secret_file": absent}, "No such file"),
+        for section, options, words in (("transport", nodes | {"secret_file": wide}, "save it as UTF-8"),
+                                        ("metrics_exporter", {"password_file": wide}, "save it as UTF-8"),
+                                        ("transport", nodes | {"secret_file": absent}, "No such file"),
                                         ("transport", nodes | {"secret_file": short}, "at least 16 bytes"),
                                         ("transport", nodes | locked | {"tls_ca_file": self.authority.cert}, "no password"),
                                         ("metrics_exporter", locked, "no password"),
+                                        ("metrics_exporter", unlocked | {"tls_key_file": keyless}, "no private key"),
+                                        ("metrics_exporter", unlocked | {"tls_cert_file": damaged}, "a PEM block is damaged"),
                                         ("metrics_exporter", {"password_file": short}, "one line")):
             configure(cluster.nodes[1], section, **options)
             for arguments in ([], ["--check-config"]):

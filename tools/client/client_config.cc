@@ -15,8 +15,8 @@
 #include <utility>
 #include <vector>
 
+#include "kernel/base/ascii.h"
 #include "kernel/config/nearest.h"
-#include "kernel/config/text.h"
 #include "tools/client/failure.h"
 #include "tools/client/properties.h"
 #include "tools/client/token_source.h"
@@ -97,7 +97,7 @@ void RefuseIfAboutSecurity(const std::string& key, const std::string& where) {
 }
 
 bool ResemblesServersKey(const std::string& key) {
-  const std::string lower = config::ToLower(key);
+  const std::string lower = ToLower(key);
   if (lower.ends_with(".ms")) return false;  // such as metadata.recovery.rebootstrap.trigger.ms
   return lower.find("bootstrap") != std::string::npos || lower.ends_with("servers") || lower.ends_with("brokers") ||
          !config::NearestName(key, {"bootstrap.servers"}).empty() ||
@@ -115,7 +115,7 @@ void SetClientProperty(const Property& property, const std::string& where, Clien
     client.bootstrap_servers = property.java;
   } else if (const auto own = MemberNamed(kClientProperties, key)) {
     // White space may be part of a password.
-    client.*own = key.ends_with(".password") ? property.literal : std::string(config::Trim(property.literal));
+    client.*own = key.ends_with(".password") ? property.literal : std::string(Trim(property.literal));
   } else if (const auto other = MemberNamed(kOtherProperties, key)) {
     client.*other = property.java;
   } else if (const auto pem = MemberNamed(kInlinePem, key)) {
@@ -223,7 +223,7 @@ bool ClientConfig::NamesServer(const std::string& address) const {
   for (std::string server; std::getline(list, server, ',');) {
     if (const size_t at = server.find(kAfterProtocol); at != std::string::npos)
       server.erase(0, at + kAfterProtocol.size());
-    if (config::ToLower(config::Trim(server)) == config::ToLower(address)) return true;
+    if (ToLower(Trim(server)) == ToLower(address)) return true;
   }
   return false;
 }
@@ -242,9 +242,10 @@ ClientConfig ReadClientConfig(const std::string& path) {
   std::string failure = "cannot read ";
   try {
     OAuthSettings oauth = SetClientProperties(
-        ParseProperties(sdk::PlainText(sdk::ReadCredentialFile("--client-config", path, 1 << 20))), path, client);
+        ParseProperties(sdk::ReadTextFile("--client-config", path, 1 << 20, sdk::Encoding::kUtf8OrLatin1)), path,
+        client);
     if (!client.bootstrap_servers.empty()) client.servers_mistake.clear();
-    client.protocol = config::ToLower(client.protocol);
+    client.protocol = ToLower(client.protocol);
     if (const char* const password = std::getenv("CHRONIKCTL_PASSWORD");
         password != nullptr && client.sasl() && client.password.empty())
       client.password.assign(password, std::strcspn(password, "\r\n"));

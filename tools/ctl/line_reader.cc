@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/ctl/line_reader.h"
 
-#include <chronik/sdk/secret_file.h>
+#include <chronik/sdk/text.h>
 #include <unistd.h>
 
 #include <array>
@@ -22,8 +22,7 @@ constexpr size_t kLineBytesMax = 256 << 20;
 
 // Both forms would be stored as records that nobody has written.
 void RefuseForeignText(std::string_view first_line, bool is_whole_input) {
-  if (first_line.starts_with("\xFF\xFE") || first_line.starts_with("\xFE\xFF"))
-    throw Failure(kUsage, "the input is UTF-16; save it as UTF-8");
+  if (sdk::IsUtf16(first_line)) throw Failure(kUsage, "the input is UTF-16; save it as UTF-8");
   if (is_whole_input && first_line.contains('\r'))
     throw Failure(kUsage, "the lines of the input end with CR alone; save it with LF or CRLF");
 }

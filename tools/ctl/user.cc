@@ -26,15 +26,18 @@ std::string ReadPassword() {
   if (password.empty()) throw Failure(kUsage, subject + "is empty");
   if (password.size() > kPasswordBytesMax)
     throw Failure(kUsage, std::format("{}has more than {} bytes", subject, kPasswordBytesMax));
-  // Spaces may be part of a password.
-  const auto lines = sdk::WithoutComments(sdk::FilledLines(sdk::PlainText(password), "\r"));
+  std::vector<std::string> lines;
+  try {
+    lines = sdk::WithoutComments(sdk::FilledLines(sdk::PlainText(password), "\r"));  // spaces may be part of a password
+  } catch (const sdk::Error& error) {
+    throw Failure(kUsage, std::format("{}cannot be read: {}", subject, error.what()));
+  }
   if (lines.size() == 1) {
     password = lines.front();
   } else {
     std::cerr << "chronikctl: warning: " << subject << "has " << lines.size()
               << " lines of text, and is taken as it is\n";
   }
-  if (password.contains('\0')) throw Failure(kUsage, subject + "contains a NUL byte");
   return password;
 }
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/from_kafka/kafka_settings.h"
 
-#include <chronik/sdk/secret_file.h>
+#include <chronik/sdk/text.h>
 
 #include <algorithm>
 #include <cctype>
 #include <format>
 
+#include "kernel/base/ascii.h"
 #include "kernel/config/environment.h"
-#include "kernel/config/text.h"
 #include "tools/client/properties.h"
 
 namespace chronik::from_kafka {
@@ -27,7 +27,7 @@ std::string NameOfVariable(std::string_view variable) {
     name += underscores == 0 ? variable.front() : std::string_view("._-")[underscores - 1];
     variable.remove_prefix(std::max(underscores, size_t{1}));
   }
-  name = config::ToLower(name);
+  name = ToLower(name);
   // Bitnami's image keeps the underscore of a listener that is named after its protocol.
   constexpr std::string_view kSaslListener = "listener.name.sasl";
   if (bitnami && (name.starts_with("listener.name.sasl.ssl.") || name.starts_with("listener.name.sasl.plaintext.")))
@@ -38,7 +38,7 @@ std::string NameOfVariable(std::string_view variable) {
 // The images write each variable into a properties file, so its backslashes are escapes.
 Setting OfVariable(const std::string& variable, const std::string& value, std::string where) {
   std::string name = NameOfVariable(variable);
-  const std::string literal(name.contains("password") ? config::Trim(value) : Unquoted(value));
+  const std::string literal(name.contains("password") ? Trim(value) : Unquoted(value));
   return {std::move(name), client::WithoutJavaEscapes(literal), std::move(where), literal};
 }
 
@@ -73,10 +73,11 @@ KafkaSettings::KafkaSettings(const Inputs& inputs, std::vector<Finding>& finding
 
 void KafkaSettings::ReadProperties(const Inputs& inputs, std::vector<Finding>& findings) {
   const std::string path = Printable(inputs.properties_path);
-  const std::string text = sdk::PlainText(inputs.properties);
-  if (text.contains('\0')) {
-    findings.push_back({Outcome::kRefused, path, "is UTF-16 or no text; save it as UTF-8"});
-    return;
+  std::string text;
+  try {
+    text = sdk::PlainText(inputs.properties, sdk::Encoding::kUtf8OrLatin1);
+  } catch (const sdk::Error& error) {
+    findings.push_back({Outcome::kRefused, path, std::format("cannot be read: {}", error.what())});
   }
   for (const client::Property& property : client::ParseJavaProperties(text)) {
     const std::string& key = property.key;
@@ -88,9 +89,8 @@ void KafkaSettings::ReadProperties(const Inputs& inputs, std::vector<Finding>& f
     }
     if (LooksLikeKey(key)) where += ": " + key;
     of_bitnami_ = of_bitnami_ || key.starts_with(kBitnamiPrefix);
-    Add(key.starts_with(kVariablePrefix)
-            ? OfVariable(key, property.literal, where)
-            : Setting{key, std::string(config::Trim(property.java)), where, property.literal},
+    Add(key.starts_with(kVariablePrefix) ? OfVariable(key, property.literal, where)
+                                         : Setting{key, std::string(Trim(property.java)), where, property.literal},
         findings);
   }
 }
@@ -124,16 +124,16 @@ std::vector<std::string> Items(std::string_view list, char separator) {
   std::vector<std::string> items;
   while (!list.empty()) {
     const size_t end = std::min(list.find(separator), list.size());
-    if (const std::string_view item = config::Trim(list.substr(0, end)); !item.empty()) items.emplace_back(item);
+    if (const std::string_view item = Trim(list.substr(0, end)); !item.empty()) items.emplace_back(item);
     list.remove_prefix(std::min(end + 1, list.size()));
   }
   return items;
 }
 
 std::string_view Unquoted(std::string_view value) {
-  value = config::Trim(value);
+  value = Trim(value);
   const bool quoted = value.size() >= 2 && value.front() == value.back() && (value[0] == '"' || value[0] == '\'');
-  return quoted ? config::Trim(value.substr(1, value.size() - 2)) : value;
+  return quoted ? Trim(value.substr(1, value.size() - 2)) : value;
 }
 
 std::string Joined(const std::vector<std::string>& items, const char* separator) {

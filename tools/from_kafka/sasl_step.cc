@@ -3,7 +3,7 @@
 //
 // As in Kafka, the users of PLAIN belong to a listener and last as long as their settings do, and those of SCRAM are
 // stored in a new cluster.
-#include <chronik/sdk/secret_file.h>
+#include <chronik/sdk/text.h>
 
 #include <algorithm>
 #include <optional>
@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 #include "kernel/security/sasl.h"
 #include "kernel/security/users_text.h"
 #include "tools/from_kafka/draft.h"
@@ -118,21 +118,27 @@ class SaslStep {
     const std::optional<Setting> named = FindJaasFile(draft_);
     if (!named) return nullptr;
     const std::optional<std::string> text = draft_.inputs.read_file(named->value);
-    std::optional<JaasSections> sections = text ? ParseJaas(sdk::PlainText(*text)) : std::nullopt;
-    if (!sections) draft_.Refuse(&*named, Quoted(named->value) + (text ? " is no JAAS file" : " cannot be read"));
+    std::optional<JaasSections> sections;
+    std::string fault = text ? " is no JAAS file" : " cannot be read";
+    try {
+      if (text) sections = ParseJaas(sdk::PlainText(*text, sdk::Encoding::kUtf8OrLatin1));
+    } catch (const sdk::Error& error) {
+      fault = std::string(" cannot be read: ") + error.what();
+    }
+    if (!sections) draft_.Refuse(&*named, Quoted(named->value) + fault);
     return &file_.emplace(*named, std::move(sections).value_or(JaasSections()));
   }
 
   // Kafka ignores sasl.jaas.config unless its name has the mechanism.
   JaasContext ContextOf(const config::Listener& listener, const std::string& mechanism) {
-    if (const Setting* const setting = draft_.TakeFor(listener, config::ToLower(mechanism) + ".sasl.jaas.config")) {
+    if (const Setting* const setting = draft_.TakeFor(listener, ToLower(mechanism) + ".sasl.jaas.config")) {
       std::optional<JaasSections> sections = ParseJaas(setting->value);
       if (!sections) draft_.Refuse(setting, "has a quote that does not end");
       return {std::move(sections).value_or(JaasSections())[""], setting};
     }
     const JaasFile* const file = File();
     if (file == nullptr) return {};
-    for (const std::string& name : {config::ToLower(listener.name) + ".KafkaServer", std::string("KafkaServer")}) {
+    for (const std::string& name : {ToLower(listener.name) + ".KafkaServer", std::string("KafkaServer")}) {
       if (const auto section = file->sections.find(name); section != file->sections.end())
         return {section->second, &file->source};
     }
@@ -168,7 +174,7 @@ class SaslStep {
   void TranslateUsers(config::Listener& listener, const std::string& mechanism) {
     using enum metadata::ScramMechanism;
     if (mechanism != "PLAIN") {
-      draft_.TakeFor(listener, config::ToLower(mechanism) + ".sasl.jaas.config");
+      draft_.TakeFor(listener, ToLower(mechanism) + ".sasl.jaas.config");
       if (mechanism.starts_with("SCRAM"))
         AddUsers(ImageUsersOf(listener), mechanism.ends_with("256") ? kSha256 : kSha512, "security.first_user_file",
                  draft_.scram_users);

@@ -4,8 +4,6 @@
 
 #include <chronik/sdk/secret_file.h>
 
-#include <cerrno>
-#include <fstream>
 #include <iterator>
 #include <sstream>
 #include <stdexcept>
@@ -23,10 +21,15 @@ using Words = std::vector<std::string>;
 template <class Parse>
 void ReadLines(const std::string& option, const std::string& path, Parse parse) {
   if (path.empty()) throw sdk::Error(CHR_E_CONFIG, "the option " + option + " is not set");
-  std::ifstream in(path);
+  std::istringstream in;
+  try {
+    in.str(sdk::ReadTextFile(option, path, size_t{1} << 30));
+  } catch (const sdk::Error& e) {
+    throw sdk::Error(CHR_E_CONFIG, std::string("cannot read ") + e.what());
+  }
   std::string line;
   for (int number = 1; std::getline(in, line); ++number) {
-    std::istringstream stream(sdk::PlainText(line));
+    std::istringstream stream(sdk::PlainText(line));  // files that `cat` has joined each have a byte order mark
     const Words words(std::istream_iterator<std::string>(stream), {});
     if (words.empty() || words[0].starts_with('#')) continue;
     try {
@@ -35,8 +38,6 @@ void ReadLines(const std::string& option, const std::string& path, Parse parse) 
       throw sdk::Error(CHR_E_CONFIG, path + ":" + std::to_string(number) + ": " + e.what());
     }
   }
-  const int os_errno = errno;
-  if (!in.eof()) throw sdk::Error(CHR_E_CONFIG, option + ": cannot read " + path, os_errno);
 }
 
 }  // namespace auth_file

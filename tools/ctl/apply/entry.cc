@@ -2,13 +2,13 @@
 #include "tools/ctl/apply/entry.h"
 
 #include <chronik/sdk/secret_file.h>
-#include <iconv.h>
 
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <format>
 
+#include "kernel/base/ascii.h"
 #include "kernel/config/nearest.h"
 #include "kernel/config/node_value.h"
 #include "kernel/config/text.h"
@@ -16,22 +16,6 @@
 
 namespace chronik::ctl {
 namespace {
-
-// Windows PowerShell saves `export > FILE` as UTF-16.
-std::string AsUtf8(const std::string& file, std::string bytes) {
-  if (!bytes.starts_with("\xFF\xFE") && !bytes.starts_with("\xFE\xFF")) return bytes;
-  std::string text(2 * bytes.size(), '\0');
-  char* in = bytes.data();
-  char* out = text.data();
-  size_t unread = bytes.size();
-  size_t unused = text.size();
-  if (iconv_t converter = ::iconv_open("UTF-8", "UTF-16"); converter != reinterpret_cast<iconv_t>(-1)) {
-    ::iconv(converter, &in, &unread, &out, &unused);
-    ::iconv_close(converter);
-  }
-  if (unread > 0) throw Failure(kUsage, file + " cannot be read as UTF-16; save it as UTF-8");
-  return text.substr(0, text.size() - unused);
-}
 
 std::string TomlString(const std::string& text) {
   if (const Status valid = config::CheckText(text); !valid.ok())
@@ -42,9 +26,9 @@ std::string TomlString(const std::string& text) {
 }  // namespace
 
 Entry Entry::Read(const std::string& file) try {
-  std::string text = AsUtf8(file, sdk::ReadCredentialFile("file", file, 64 << 20));
+  std::string text = sdk::ReadTextFile("file", file, 64 << 20);
   if (!text.contains('\n')) std::ranges::replace(text, '\r', '\n');
-  if (config::Trim(text).empty()) throw Failure(kUsage, file + " is empty");  // as a failed export leaves it
+  if (Trim(text).empty()) throw Failure(kUsage, file + " is empty");  // as a failed export leaves it
   auto root = config::ParseToml(text);
   if (!root.ok()) throw Failure(kUsage, file + ":" + root.error().message);
   return {file, *std::move(root)};

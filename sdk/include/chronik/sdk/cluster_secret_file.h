@@ -22,9 +22,10 @@ struct ClusterSecretFile {
     const auto unusable = [&](const std::string& why) {
       return UnusableFile("secret_file", path, why + "; make a secret with `openssl rand -base64 32`");
     };
-    const std::string bytes = ReadCredentialFile("secret_file", path, kFileBytesMax);
+    const std::string bytes = ReadKeyFile("secret_file", path, kFileBytesMax);
     const std::vector<std::string> literal = FilledLines(bytes);
-    const std::vector<std::string> lines = FilledLines(PlainText(bytes));
+    const std::vector<std::string> lines =
+        FilledLines(bytes.substr(bytes.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0));
     const std::vector<std::string> plain = WithoutComments(lines);
     if (plain.empty() || plain.size() > 2)
       throw unusable("the file must have one or two lines, and has " + std::to_string(plain.size()));

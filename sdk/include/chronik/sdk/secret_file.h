@@ -14,10 +14,9 @@
 #include <vector>
 
 #include <chronik/sdk/guard.h>
+#include <chronik/sdk/text.h>
 
 CHRONIK_SDK_BEGIN
-
-inline constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 
 // The error for a file that cannot be used; `option` is the key that names it.
 inline Error UnusableFile(const std::string& option, const std::string& path, const std::string& why) {
@@ -37,16 +36,22 @@ inline std::string ReadCredentialFile(const std::string& option, const std::stri
   return bytes;
 }
 
-// Removes a byte order mark. Also decodes ASCII in UTF-16, which Windows PowerShell's `>` writes.
-inline std::string PlainText(std::string_view bytes) {
-  if (bytes.starts_with(kByteOrderMark)) bytes.remove_prefix(kByteOrderMark.size());
-  if (!bytes.starts_with("\xFF\xFE") || bytes.size() % 2 != 0) return std::string(bytes);
-  std::string text;
-  for (size_t i = 2; i < bytes.size(); i += 2) {
-    if (static_cast<unsigned char>(bytes[i]) >= 0x80 || bytes[i + 1] != 0) return std::string(bytes);
-    text += bytes[i];
+// The text of a file, as PlainText returns it.
+inline std::string ReadTextFile(const std::string& option, const std::string& path, size_t bytes_max = 64 << 10,
+                                Encoding encoding = Encoding::kUtf8) {
+  const std::string bytes = ReadCredentialFile(option, path, bytes_max);
+  try {
+    return PlainText(bytes, encoding);
+  } catch (const Error& error) {
+    throw UnusableFile(option, path, error.what());
   }
-  return text;
+}
+
+// The bytes of a file that may be binary, such as a key, with their byte order mark.
+inline std::string ReadKeyFile(const std::string& option, const std::string& path, size_t bytes_max) {
+  std::string bytes = ReadCredentialFile(option, path, bytes_max);
+  if (IsUtf16(bytes)) throw UnusableFile(option, path, "the text is UTF-16; save it as UTF-8");
+  return bytes;
 }
 
 // The lines that are not blank, without the surrounding characters that are in `trimmed`.
@@ -72,18 +77,17 @@ inline std::vector<std::string> WithoutComments(std::vector<std::string> lines) 
 
 // The only password or token in the file.
 inline std::string ReadSecret(const std::string& option, const std::string& path) {
-  const std::vector<std::string> lines = WithoutComments(FilledLines(PlainText(ReadCredentialFile(option, path))));
+  const std::vector<std::string> lines = WithoutComments(FilledLines(ReadTextFile(option, path)));
   if (lines.empty()) throw UnusableFile(option, path, "the file must have one line, and is empty");
   if (lines.size() > 1)
     throw UnusableFile(option, path, "the file must have one line, and has " + std::to_string(lines.size()));
-  if (lines.front().find('\0') != std::string::npos) throw UnusableFile(option, path, "save the file as UTF-8");
   return lines.front();
 }
 
 // The lines of the file that are not blank, without surrounding whitespace, but with comments and a byte order mark.
 inline std::vector<std::string> ReadSecretLines(const std::string& option, const std::string& path) {
   constexpr size_t kFileBytesMax = 4096;
-  return FilledLines(ReadCredentialFile(option, path, kFileBytesMax));
+  return FilledLines(ReadKeyFile(option, path, kFileBytesMax));
 }
 
 CHRONIK_SDK_END

@@ -36,7 +36,7 @@ class TlsObjects {
   TlsObjects(std::string option, std::string path, std::string password = "")
       : option_(std::move(option)), path_(std::move(path)), password_(std::move(password)) {
     constexpr size_t kFileBytesMax = 64 << 20;
-    const std::string bytes = PlainText(ReadCredentialFile(option_, path_, kFileBytesMax));
+    const std::string bytes = ReadKeyFile(option_, path_, kFileBytesMax);
     if (bytes.starts_with("\xFE\xED\xFE\xED"))
       throw Unusable("it is a JKS; convert it with `keytool -importkeystore -deststoretype pkcs12`");
     ERR_clear_error();
