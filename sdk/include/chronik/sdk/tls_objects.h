@@ -6,6 +6,8 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/pkcs12.h>
+#include <openssl/store.h>
+#include <openssl/ui.h>
 
 #include <memory>
 #include <string>
@@ -74,7 +76,9 @@ class TlsObjects {
     return Unusable(password_.empty() ? "it is encrypted, and no password is configured" : "the password is wrong");
   }
 
-  // Blocks are found by hand, because `cat` may have joined them with a byte order mark or without a newline.
+  // The store gets one block at a time. It finds none that `cat` has joined with a byte order mark or without a
+  // newline, it skips a certificate behind an unknown block, and its errors do not tell a damaged certificate from a
+  // locked key.
   void ParsePem(const std::string& text) {
     for (size_t at = text.find(kPemStart); at != std::string::npos; at = text.find(kPemStart, at + 1)) {
       if (const size_t before = text.find_last_of("#\n", at); before != std::string::npos && text[before] == '#')
@@ -84,48 +88,43 @@ class TlsObjects {
       const std::string last_line = "-----END " + label + "-----";
       const size_t end = text.find(last_line, at);
       if (end == std::string::npos) throw Unusable("a PEM block is cut short");
-      ParseBlock(label, text.substr(at, end - at) + last_line + "\n");
+      const std::string block = text.substr(at, end - at) + last_line + "\n";
+      if (label.ends_with("PRIVATE KEY")) Load(block);
+      if ((label.ends_with("CERTIFICATE") || label == "X509 CRL") && !Load(block))
+        throw Unusable("a PEM block is damaged");
     }
   }
 
-  void ParseBlock(const std::string& label, const std::string& block) {
-    const auto in = Open(block);
-    bool sound = true;
-    if (label.ends_with("CERTIFICATE")) {
-      sound = certificates_.emplace_back(PEM_read_bio_X509_AUX(in.get(), nullptr, &GivePassword, this), &X509_free) !=
-              nullptr;
-    } else if (label == "X509 CRL") {
-      sound =
-          lists_.emplace_back(PEM_read_bio_X509_CRL(in.get(), nullptr, &GivePassword, this), &X509_CRL_free) != nullptr;
-    } else if (label.ends_with("PRIVATE KEY") && !key_) {
-      key_.reset(PEM_read_bio_PrivateKey(in.get(), nullptr, &GivePassword, this), &EVP_PKEY_free);
-    }
-    if (!sound) throw Unusable("a PEM block is damaged: " + TakeOpenSslError());
-  }
-
+  // The store does not say why it cannot open a PKCS#12 file.
   void ParseDer(const std::string& bytes) {
-    if (const std::shared_ptr<PKCS12> store{d2i_PKCS12_bio(Open(bytes).get(), nullptr), &PKCS12_free}) {
-      ParseStore(store.get());
-    } else if (X509* const certificate = d2i_X509_bio(Open(bytes).get(), nullptr)) {
-      certificates_.emplace_back(certificate, &X509_free);
-    } else if (X509_CRL* const list = d2i_X509_CRL_bio(Open(bytes).get(), nullptr)) {
-      lists_.emplace_back(list, &X509_CRL_free);
-    } else if (key_.reset(d2i_PrivateKey_bio(Open(bytes).get(), nullptr), &EVP_PKEY_free); !key_) {
-      key_.reset(d2i_PKCS8PrivateKey_bio(Open(bytes).get(), nullptr, &GivePassword, this), &EVP_PKEY_free);
+    if (Load(bytes)) {
+      encrypted_ = false;  // the password was right, so a key that is missing is not locked
+      return;
     }
+    const std::shared_ptr<PKCS12> archive(d2i_PKCS12_bio(Open(bytes).get(), nullptr), &PKCS12_free);
+    if (!archive) return;
+    if (PKCS12_verify_mac(archive.get(), password_.c_str(), -1) != 1) throw Locked();
+    throw Unusable("its cipher is obsolete; export it again with OpenSSL 3 or Java 17");
   }
 
-  void ParseStore(PKCS12* store) {
-    EVP_PKEY* key = nullptr;
-    X509* own = nullptr;
-    STACK_OF(X509)* others = nullptr;
-    const bool opens = PKCS12_verify_mac(store, password_.c_str(), -1) == 1;
-    if (PKCS12_parse(store, opens ? password_.c_str() : "", &key, &own, &others) != 1)
-      throw opens ? Unusable("its cipher is obsolete; export it again with OpenSSL 3 or Java 17") : Locked();
-    key_.reset(key, &EVP_PKEY_free);
-    if (own != nullptr) certificates_.emplace_back(own, &X509_free);
-    while (X509* const other = sk_X509_shift(others)) certificates_.emplace_back(other, &X509_free);
-    sk_X509_free(others);
+  // Takes what OpenSSL's store finds in `bytes`, and returns whether that is anything.
+  bool Load(const std::string& bytes) {
+    const auto in = Open(bytes);
+    const std::shared_ptr<UI_METHOD> ui(UI_UTIL_wrap_read_pem_callback(&GivePassword, 0), &UI_destroy_method);
+    const std::unique_ptr<OSSL_STORE_CTX, decltype(&OSSL_STORE_close)> store(
+        OSSL_STORE_attach(in.get(), "file", nullptr, nullptr, ui.get(), this, nullptr, nullptr, nullptr),
+        &OSSL_STORE_close);
+    if (!store) throw Unusable(TakeOpenSslError());
+    bool found = false;
+    while (const std::shared_ptr<OSSL_STORE_INFO> object{OSSL_STORE_load(store.get()), &OSSL_STORE_INFO_free}) {
+      found = true;
+      if (X509* const certificate = OSSL_STORE_INFO_get1_CERT(object.get()))
+        certificates_.emplace_back(certificate, &X509_free);
+      if (X509_CRL* const list = OSSL_STORE_INFO_get1_CRL(object.get())) lists_.emplace_back(list, &X509_CRL_free);
+      if (!key_) key_.reset(OSSL_STORE_INFO_get1_PKEY(object.get()), &EVP_PKEY_free);
+    }
+    ERR_clear_error();
+    return found;
   }
 
   std::string option_;
