@@ -1,7 +1,7 @@
 # The snapshot sink that keeps objects as files of a directory. FORMAT.md has the bytes.
 chronik_library(snapshot_local_core
   SOURCES local_store.cc tree.cc
-  PUBLIC chronik_sdk Threads::Threads)
+  PUBLIC chronik_sdk isal Threads::Threads)
 set_target_properties(snapshot_local_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 chronik_plugin(snapshot_local SOURCES plugin.cc LIBS snapshot_local_core)
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/transport_tcp/wire.h"
 
-#include <isa-l/crc.h>
-
 #include <algorithm>
 #include <cstring>
 #include <type_traits>
@@ -85,17 +83,6 @@ uint32_t Load32(const std::byte* at) {
 }
 
 }  // namespace
-
-uint32_t Crc32c(std::span<const std::byte> bytes, uint32_t before) {
-  uint32_t crc = ~before;
-  while (!bytes.empty()) {  // the library counts in int
-    const size_t part = std::min<size_t>(bytes.size(), 1 << 30);
-    auto* at = const_cast<unsigned char*>(reinterpret_cast<const unsigned char*>(bytes.data()));  // it only reads
-    crc = crc32_iscsi(at, static_cast<int>(part), crc);
-    bytes = bytes.subspan(part);
-  }
-  return ~crc;
-}
 
 HeaderBytes EncodeHeader(const Header& header) {
   HeaderBytes out{};

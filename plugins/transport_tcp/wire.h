@@ -10,6 +10,8 @@
 #include <string>
 #include <string_view>
 
+#include <chronik/sdk/crc32c.h>
+
 namespace chronik_transport_tcp {
 
 inline constexpr uint16_t kProtocolVersionMin = 2;
@@ -51,7 +53,7 @@ struct Header {
 };
 using HeaderBytes = std::array<std::byte, kHeaderBytes>;
 
-uint32_t Crc32c(std::span<const std::byte> bytes, uint32_t before = 0);
+using chronik::sdk::Crc32c;
 
 HeaderBytes EncodeHeader(const Header& header);
 // nullopt: the checksum is wrong, or a kind, flag or reserved byte is unknown.

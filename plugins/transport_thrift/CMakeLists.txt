@@ -20,7 +20,7 @@ target_link_libraries(transport_thrift_rpc PUBLIC PkgConfig::thrift Boost::boost
 chronik_library(transport_thrift_core
   SOURCES acceptor.cc call_pipeline.cc dialer.cc frame_queue.cc inbound.cc link.cc loop.cc outbound.cc peer.cc resolve.cc
     stream.cc tls.cc transport.cc
-  PUBLIC chronik_sdk transport_thrift_rpc OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
+  PUBLIC chronik_sdk transport_thrift_rpc OpenSSL::SSL OpenSSL::Crypto isal Threads::Threads)
 set_target_properties(transport_thrift_rpc transport_thrift_core
   PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 chronik_plugin(transport_thrift SOURCES plugin.cc LIBS transport_thrift_core)

@@ -187,7 +187,7 @@ chronik_executable(chronik-snapshot-sink-conformance
     snapshot_sink/put_test.cc
     snapshot_sink/reading.cc
     snapshot_sink/sink.cc
-  LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
+  LIBS chronik_sdk isal GTest::gtest ${CMAKE_DL_LIBS}
   INSTALL sdk GTEST)
 
 chronik_executable(chronik-snapshot-sink-bench
@@ -198,7 +198,7 @@ chronik_executable(chronik-snapshot-sink-bench
     snapshot_sink/bench.cc
     snapshot_sink/reading.cc
     snapshot_sink/sink.cc
-  LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS})
+  LIBS chronik_sdk isal GTest::gtest ${CMAKE_DL_LIBS})
 
 # chronik_snapshot_sink_conformance(target [options ...]): the suite on one plugin of this build, one ctest case.
 function(chronik_snapshot_sink_conformance plugin)
@@ -304,7 +304,7 @@ chronik_plugin(faulty_auth SOURCES test/faulty_auth.cc LIBS Threads::Threads DIR
 # --- link sources: chronik-link-source-conformance --plugin my_source.so --source HOST:PORT --topic NAME ---
 chronik_executable(chronik-link-source-conformance
   SOURCES ${_auth_common} link_source/contract_test.cc
-  LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS}
+  LIBS chronik_sdk isal GTest::gtest ${CMAKE_DL_LIBS}
   INSTALL sdk GTEST)
 add_dependencies(chronik-plugin-check chronik-link-source-conformance)
 chronik_executable(link-probe SOURCES ${_auth_common} test/link_probe.cc LIBS chronik_sdk GTest::gtest ${CMAKE_DL_LIBS} GTEST)

@@ -19,14 +19,14 @@ TEST(Crc32c, IsCastagnolis) {
 }
 
 TEST(Crc32c, GoesOnWhereItEnded) {
-  std::string text(36'884, '\0');  // the cuts cross a multiple of three streams
+  std::string text(36'884, '\0');
   for (size_t i = 0; i < text.size(); ++i) text[i] = static_cast<char>(i * 7 + i / 13);
   for (size_t cut = 0; cut <= 40; ++cut) {
     const auto bytes = Bytes(text);
     EXPECT_EQ(Crc32c(bytes.subspan(cut), Crc32c(bytes.first(cut))), Crc32c(bytes)) << cut;
   }
-  const auto* raw = reinterpret_cast<const unsigned char*>(text.data());
-  EXPECT_EQ(~crc32c_detail::Portable(~0u, raw, text.size()), Crc32c(Bytes(text)));
+  auto* raw = reinterpret_cast<unsigned char*>(text.data());
+  EXPECT_EQ(~crc32_iscsi_base(raw, static_cast<int>(text.size()), ~0u), Crc32c(Bytes(text)));  // without vectors
 }
 
 TEST(ObjectTrailer, IsReadBackAndNothingElseIs) {
