@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <boost/url/encode.hpp>
 #include <boost/url/rfc/unreserved_chars.hpp>
-#include <format>
 #include <functional>
 #include <utility>
 #include <vector>
@@ -55,8 +54,8 @@ Html MissedLines(const model::GroupReport& group) {
   Html lines;
   for (const model::TopicLag& lag : group.topics) {
     if (lag.missed > 0)
-      lines += Html::Element(
-          "p", Judged(false, std::format("{} records of {} were deleted unread", Html(lag.missed), lag.topic)));
+      lines +=
+          Html::Element("p", Judged(false, Html(lag.missed) + " records of " + lag.topic + " were deleted unread"));
   }
   return lines;
 }
@@ -101,7 +100,7 @@ Html GroupsSection(const model::GroupsReport& report) {
 
 Html GroupPage(const model::GroupReport& group, const std::optional<GroupPositions>& positions) {
   const Html back = Html::Element("p", Html::Link("../", "Back to the overview"));
-  const Html title = std::format("{}{}: {}, {}", Html("Group "), group.id, group.state, group.type);
+  const Html title = Html("Group ") + group.id + ": " + group.state + ", " + group.type;
   if (group.type == "share")
     return back + Section(title, {"Topic", "Lag", "Locks", "Redelivered", "Given up"}, group.topics, kPositionRowsMax,
                           ShareRow);
