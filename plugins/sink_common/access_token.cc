@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <format>
 
-#include "plugins/sink_common/redaction.h"
+#include <chronik/sdk/url.h>
+
 #include "plugins/sink_common/response_body.h"
 #include "plugins/sink_common/service_response.h"
-#include "plugins/sink_common/url.h"
 
 namespace chronik_sink_common {
 namespace {
@@ -34,10 +34,10 @@ TemporaryCredentials FetchAccessToken(const chronik::sdk::Host& host, const Cred
 }
 
 void RequireSafeForTokens(const std::string& name, const std::string& url) {
-  const Url parsed = ParseUrl(url).value_or(Url());
+  const chronik::sdk::Url parsed = chronik::sdk::ParseUrl(url).value_or(chronik::sdk::Url());
   if (parsed.https || parsed.IsLoopback()) return;
-  throw chronik::sdk::Error(CHR_E_CONFIG,
-                            std::format("{}: {} must be https, because it receives a token", name, QuoteUrl(url)));
+  throw chronik::sdk::Error(CHR_E_CONFIG, std::format("{}: {} must be https, because it receives a token", name,
+                                                      chronik::sdk::QuoteUrl(url)));
 }
 
 }  // namespace chronik_sink_common

@@ -2,8 +2,8 @@
 #include "plugins/sink_common/options.h"
 
 #include <chronik/sdk/guard.h>
+#include <chronik/sdk/url.h>
 
-#include "plugins/sink_common/redaction.h"
 #include "plugins/sink_common/upload.h"
 
 namespace chronik_sink_common {
@@ -22,7 +22,7 @@ void ValidatePrefix(std::string_view prefix) {
   if (prefix.size() > kPrefixMax || prefix.starts_with('/') || prefix.find("//") != std::string_view::npos ||
       prefix.find_first_not_of(kAllowed) != std::string_view::npos) {
     throw chronik::sdk::Error(CHR_E_CONFIG,
-                              "prefix: " + QuoteUrl(prefix) +
+                              "prefix: " + chronik::sdk::QuoteUrl(prefix) +
                                   " must be at most 400 characters of A-Z, a-z, 0-9, '._-' and '/' between parts");
   }
 }

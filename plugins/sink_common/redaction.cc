@@ -10,7 +10,6 @@ namespace {
 
 constexpr const char* kRedacted = "[redacted]";
 constexpr size_t kRedactedTextBytesMax = 1024;
-constexpr size_t kQuotedUrlBytesMax = 80;
 // Matching fragments also catches a secret that the server truncated or wrapped.
 constexpr size_t kFragmentBytes = 12;
 
@@ -50,20 +49,6 @@ std::string Redact(std::string_view text, const std::vector<std::string>& secret
     }
   }
   return result;
-}
-
-std::string QuoteUrl(std::string_view url) {
-  std::string shown;
-  // A password may contain '/', '?' or '#', so everything up to the last '@' is dropped.
-  if (const size_t at_sign = url.rfind('@'); at_sign != std::string_view::npos) {
-    if (url.starts_with("http://") || url.starts_with("https://")) shown = url.substr(0, url.find("://") + 3);
-    shown += kRedacted;
-    url.remove_prefix(at_sign);
-  }
-  const size_t query = url.find_first_of("?#");
-  shown += url.substr(0, std::min(query, kQuotedUrlBytesMax));
-  if (query != std::string_view::npos) shown += url[query] + std::string(kRedacted);
-  return "'" + shown + "'";
 }
 
 }  // namespace chronik_sink_common

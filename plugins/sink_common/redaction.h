@@ -13,8 +13,4 @@ namespace chronik_sink_common {
 // characters, and the user and password of any URL. Keeps at most 1 KiB and replaces control characters with spaces.
 std::string Redact(std::string_view text, const std::vector<std::string>& secrets);
 
-// Quotes a URL for a message without the parts that can hold a secret: user, password, query and fragment. The URL may
-// be malformed.
-std::string QuoteUrl(std::string_view url);
-
 }  // namespace chronik_sink_common

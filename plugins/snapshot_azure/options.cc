@@ -3,9 +3,10 @@
 
 #include <format>
 
+#include <chronik/sdk/url.h>
+
 #include "plugins/sink_common/access_token.h"
 #include "plugins/sink_common/credential_inputs.h"
-#include "plugins/sink_common/redaction.h"
 
 namespace chronik_snapshot_azure {
 namespace {
@@ -32,7 +33,7 @@ void ValidateName(const Host& host, const char* key, size_t size_max, const std:
   const size_t invalid = name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789" + also_allowed);
   if (name.size() >= 3 && name.size() <= size_max && invalid == std::string::npos) return;
   // A pasted key, SAS or connection string has an equals sign.
-  const std::string shown = name.find('=') == std::string::npos ? common::QuoteUrl(name) : "the value";
+  const std::string shown = name.find('=') == std::string::npos ? chronik::sdk::QuoteUrl(name) : "the value";
   throw Error(CHR_E_CONFIG, std::format("{}: {} must be 3 to {} {}", key, shown, size_max, description));
 }
 
@@ -54,7 +55,7 @@ void ValidateOptions(const Host& host) {
     throw Error(CHR_E_CONFIG, "endpoint: must be a URL, not a connection string");
   }
   for (const char* key : {"endpoint", "authority_host", "instance_metadata_endpoint"}) {
-    if (const std::string url(host.GetString(key)); !url.empty()) common::CheckedServiceUrl(key, url);
+    if (const std::string url(host.GetString(key)); !url.empty()) chronik::sdk::CheckedServiceUrl(key, url);
   }
   if (UsesIdentity(host)) common::RequireSafeForTokens("endpoint", ServiceUrl(host));
   if (const std::string url(host.GetString("authority_host")); !url.empty()) {
@@ -64,7 +65,7 @@ void ValidateOptions(const Host& host) {
 
 std::string ServiceUrl(const Host& host) {
   const std::string endpoint(host.GetString("endpoint"));
-  if (!endpoint.empty()) return common::CheckedServiceUrl("endpoint", endpoint);
+  if (!endpoint.empty()) return chronik::sdk::CheckedServiceUrl("endpoint", endpoint);
   return "https://" + std::string(host.GetString("account")) + ".blob.core.windows.net";
 }
 

@@ -5,9 +5,9 @@
 
 #include <chronik/sdk/base64.h>
 #include <chronik/sdk/digest.h>
+#include <chronik/sdk/url.h>
 
 #include "plugins/sink_common/signing.h"
-#include "plugins/sink_common/url.h"
 
 namespace chronik_snapshot_azure {
 
@@ -23,7 +23,7 @@ std::string SharedKeyHeader(const std::string& account, const std::string& key,
   for (const auto& [name, value] : headers) {
     if (name.starts_with("x-ms-")) text += name + ":" + value + "\n";
   }
-  text += "/" + account + chronik_sink_common::ParseUrl(request.url).value().path;
+  text += "/" + account + chronik::sdk::ParseUrl(request.url).value().path;
   for (const auto& [name, value] : request.query) text += "\n" + name + ":" + value;
   return std::format("Authorization: SharedKey {}:{}", account,
                      chronik::sdk::EncodeBase64(chronik::sdk::Hmac(EVP_sha256(), key, text)));

@@ -1,8 +1,7 @@
 # The snapshot sink that keeps objects in a bucket of S3 or a server that speaks it, by libcurl. See README.md.
 chronik_library(snapshot_s3_core
-  SOURCES bucket_location.cc container_provider.cc credential_document.cc credential_options.cc credentials.cc
-    google_identity_provider.cc instance_role_provider.cc redirect_policy.cc s3_client.cc s3_store.cc s3_upload.cc
-    signature.cc web_identity_provider.cc
+  SOURCES aws_provider.cc bucket_location.cc credential_options.cc credentials.cc google_identity_provider.cc
+    redirect_policy.cc s3_client.cc s3_store.cc s3_upload.cc signature.cc
   PUBLIC sink_common)
 set_target_properties(snapshot_s3_core PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 chronik_plugin(snapshot_s3 SOURCES plugin.cc LIBS snapshot_s3_core)

@@ -3,7 +3,6 @@
 
 #include <format>
 
-#include "plugins/sink_common/url.h"
 #include "plugins/sink_common/xml.h"
 
 namespace chronik_snapshot_s3 {

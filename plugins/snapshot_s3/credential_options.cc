@@ -6,11 +6,9 @@
 #include <vector>
 
 #include "plugins/sink_common/credential_inputs.h"
-#include "plugins/snapshot_s3/container_provider.h"
+#include "plugins/snapshot_s3/aws_provider.h"
 #include "plugins/snapshot_s3/google_identity_provider.h"
-#include "plugins/snapshot_s3/instance_role_provider.h"
 #include "plugins/snapshot_s3/options.h"
-#include "plugins/snapshot_s3/web_identity_provider.h"
 
 namespace chronik_snapshot_s3 {
 namespace {
@@ -75,12 +73,9 @@ void WarnOfUnusedCredentialOptions(const Host& host) {
 }
 
 std::unique_ptr<CredentialProvider> MakeCredentialProvider(const Host& host) {
-  const std::string_view source = host.GetString("credentials");
-  if (source == "web_identity") return std::make_unique<WebIdentityProvider>(host);
-  if (source == "container") return std::make_unique<ContainerProvider>(host);
-  if (source == "instance_role") return std::make_unique<InstanceRoleProvider>(host);
+  if (IsLocalSource(host.GetString("credentials"))) return nullptr;
   if (GoogleIdentityProvider::IsSelected(host)) return std::make_unique<GoogleIdentityProvider>(host);
-  return nullptr;
+  return std::make_unique<AwsProvider>(host);
 }
 
 }  // namespace chronik_snapshot_s3

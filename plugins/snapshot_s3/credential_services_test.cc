@@ -3,13 +3,13 @@
 // without a token in any message. Method: one mock on loopback plays all three services. The fixture points every
 // service address at it, so no test uses a default address.
 #include <gmock/gmock.h>
+#include <sys/stat.h>
 
 #include <atomic>
 #include <cstdlib>
 #include <fstream>
 
-#include "plugins/snapshot_s3/container_provider.h"
-#include "plugins/snapshot_s3/credential_document.h"
+#include "plugins/snapshot_s3/aws_provider.h"
 #include "plugins/snapshot_s3/store_fixture.h"
 
 namespace chronik_snapshot_s3 {
@@ -276,20 +276,34 @@ TEST_F(CredentialServices, ServiceUrlWithAPasswordIsRejected) {
   EXPECT_THAT(outcome.message, StartsWith("sts_endpoint: 'http://[redacted]@"));
 }
 
+// The function reads a variable and opens no connection.
+TEST_F(CredentialServices, StsVariableKeepsPlainHttpOnTheMachine) {
+  Set("AWS_ENDPOINT_URL_STS", "http://sts.example");
+  EXPECT_THAT(OutcomeOf([] { chronik::sdk::AwsStsEndpoint("eu-west-1"); }).message,
+              StartsWith("AWS_ENDPOINT_URL_STS: 'http://sts.example' must be https"));
+}
+
+TEST_F(CredentialServices, TokenFileIsNoPipe) {
+  const std::string pipe = directory_.path() + "/pipe";
+  ASSERT_EQ(::mkfifo(pipe.c_str(), 0600), 0);
+  Open({{"credentials", "web_identity"}, {"web_identity_token_file", pipe}});
+  EXPECT_THAT(TryPut().message, HasSubstr("is not a regular file"));
+}
+
 // The function compares strings and opens no connection.
 TEST(ContainerUrls, PlainHttpIsLimitedToTheMachine) {
   for (const char* url : {"https://agent.example/a", "http://127.1.2.3:80/a", "http://localhost/a", "http://[::1]/a"}) {
-    EXPECT_TRUE(IsAllowedContainerUrl(ParseUrl(url).value())) << url;
+    EXPECT_TRUE(chronik::sdk::IsSafeForAwsCredentials(url)) << url;
   }
   for (const char* url : {"http://agent.example/a", "http://127.0.0.1.example/a", "http://192.0.2.1/a"}) {
-    EXPECT_FALSE(IsAllowedContainerUrl(ParseUrl(url).value())) << url;
+    EXPECT_FALSE(chronik::sdk::IsSafeForAwsCredentials(url)) << url;
   }
 }
 
 TEST(CredentialDocuments, ExpirationMayHaveAFractionAndAnOffset) {
-  const auto expiry = [](const std::string& text) {
-    return ParseJsonCredentials("test",
-                                R"({"AccessKeyId": "a", "SecretAccessKey": "b", "Expiration": ")" + text + "\"}")
+  const chronik::sdk::AwsServices services{nullptr, DocumentField};
+  const auto expiry = [&](const std::string& text) {
+    return services.Parse("test", R"({"AccessKeyId": "a", "SecretAccessKey": "b", "Expiration": ")" + text + "\"}")
         .expires_ns;
   };
   for (const char* text :
@@ -303,7 +317,7 @@ TEST(CredentialDocuments, ExpirationMayHaveAFractionAndAnOffset) {
   for (const char* text : {"tomorrow", "2023-11-14", "2023-11-14T23:13:20Zx", "2023-02-31T23:13:20Z"}) {
     EXPECT_EQ(OutcomeOf([&] { expiry(text); }).status, CHR_E_IO) << text;
   }
-  EXPECT_EQ(OutcomeOf([] { ParseJsonCredentials("test", std::string(5000, '[')); }).status, CHR_E_IO);
+  EXPECT_EQ(OutcomeOf([&] { services.Parse("test", std::string(5000, '[')); }).status, CHR_E_IO);
 }
 
 }  // namespace

@@ -1,22 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "plugins/snapshot_s3/credentials.h"
 
-#include <chronik/sdk/aws.h>
+#include <chronik/sdk/aws_credentials.h>
 
 #include "plugins/sink_common/credential_cache.h"
 #include "plugins/sink_common/credential_inputs.h"
 #include "plugins/snapshot_s3/credential_options.h"
 
-#include <chronik/sdk/secret_file.h>
-
 namespace chronik_snapshot_s3 {
 
 using chronik::sdk::Error;
-
-Credentials ParseProfile(const std::string& text, const std::string& profile) {
-  const chronik::sdk::AwsKeys keys = chronik::sdk::ParseAwsProfile(text, profile);
-  return {keys.access_key, keys.secret_key, keys.session_token};
-}
 
 CredentialSource::CredentialSource(const chronik::sdk::Host& host)
     : from_file_(host.GetString("credentials") == "file"),
@@ -48,14 +41,12 @@ Credentials CredentialSource::Load(const std::stop_token& stop, std::chrono::mil
     }
     return found;
   }
-  constexpr size_t kFileBytesMax = 16 << 20;
-  const std::string bytes = chronik::sdk::ReadCredentialFile("credentials_file", file_, kFileBytesMax);
-  Credentials found = ParseProfile(chronik::sdk::PlainText(bytes), profile_);
+  const chronik::sdk::AwsKeys found = chronik::sdk::ReadAwsProfile("credentials_file", file_, profile_);
   if (found.access_key.empty() || found.secret_key.empty()) {
     throw Error(CHR_E_CONFIG, "credentials_file " + file_ + " has no aws_access_key_id and aws_secret_access_key in [" +
                                   profile_ + "]");
   }
-  return found;
+  return {found.access_key, found.secret_key, found.session_token};
 }
 
 }  // namespace chronik_snapshot_s3

@@ -33,7 +33,4 @@ class CredentialSource {
   std::unique_ptr<CredentialCache> cache_;  // null unless the source is a credential service
 };
 
-// One section of a file in the form of ~/.aws/credentials: "[name]", "key = value", comments with # or ;.
-Credentials ParseProfile(const std::string& text, const std::string& profile);
-
 }  // namespace chronik_snapshot_s3

@@ -3,6 +3,7 @@
 // them, and broken ones. tests/sinks has the servers.
 #include <gtest/gtest.h>
 
+#include <chronik/sdk/aws.h>
 #include <chronik/sdk/testing/fake_host.h>
 
 #include "plugins/sink_common/xml.h"
@@ -41,12 +42,12 @@ TEST(Profile, IsReadFromItsSection) {
   const std::string text =
       "# mine\n[default]\naws_access_key_id = A\naws_secret_access_key=S+/=\n\n[other]\r\n"
       "  aws_access_key_id=B\r\naws_secret_access_key = T\r\naws_session_token = tok\r\n; end\n";
-  EXPECT_EQ(ParseProfile(text, "default").access_key, "A");
-  EXPECT_EQ(ParseProfile(text, "default").secret_key, "S+/=");
-  EXPECT_EQ(ParseProfile(text, "default").session_token, "");
-  EXPECT_EQ(ParseProfile(text, "other").secret_key, "T");
-  EXPECT_EQ(ParseProfile(text, "other").session_token, "tok");
-  EXPECT_EQ(ParseProfile(text, "none").access_key, "");
+  EXPECT_EQ(chronik::sdk::ParseAwsProfile(text, "default").access_key, "A");
+  EXPECT_EQ(chronik::sdk::ParseAwsProfile(text, "default").secret_key, "S+/=");
+  EXPECT_EQ(chronik::sdk::ParseAwsProfile(text, "default").session_token, "");
+  EXPECT_EQ(chronik::sdk::ParseAwsProfile(text, "other").secret_key, "T");
+  EXPECT_EQ(chronik::sdk::ParseAwsProfile(text, "other").session_token, "tok");
+  EXPECT_EQ(chronik::sdk::ParseAwsProfile(text, "none").access_key, "");
 }
 
 chr_status Check(std::map<std::string, std::string> changed, std::string* why) {

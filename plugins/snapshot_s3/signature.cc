@@ -6,7 +6,6 @@
 #include <chronik/sdk/aws.h>
 
 #include "plugins/sink_common/signing.h"
-#include "plugins/sink_common/url.h"
 
 namespace chronik_snapshot_s3 {
 namespace {

@@ -3,6 +3,7 @@
 
 #include <chronik/sdk/http_policy.h>
 #include <chronik/sdk/secret_file.h>
+#include <chronik/sdk/url.h>
 
 #include <algorithm>
 #include <cctype>
@@ -10,7 +11,6 @@
 #include <format>
 #include <sstream>
 
-#include "plugins/sink_common/url.h"
 #include "plugins/telemetry_otlp/export_request.h"
 #include "plugins/telemetry_otlp/export_response.h"
 
@@ -22,7 +22,7 @@ std::string UrlOf(const sdk::Host& host) {
   // Messages and `config show` print the endpoint.
   if (endpoint.find_first_of("@?#") != std::string::npos)
     throw sdk::Error(CHR_E_CONFIG, "endpoint has a user, a query or a fragment; put credentials into headers_file");
-  const auto url = chronik_sink_common::ParseUrl(endpoint);
+  const auto url = chronik::sdk::ParseUrl(endpoint);
   if (!url) throw sdk::Error(CHR_E_CONFIG, "endpoint = \"" + endpoint + "\" is not an http or https URL");
   if (!url->https && !host.GetString("tls_ca_file").empty())
     throw sdk::Error(CHR_E_CONFIG, "tls_ca_file is set, but endpoint = \"" + endpoint + "\" is not https");
@@ -37,7 +37,7 @@ bool IsHeader(const std::string& line) {
 
 std::vector<std::string> ReadHeaders(const std::string& path) {
   std::vector<std::string> lines;
-  if (!path.empty()) lines = sdk::FilledLines(sdk::PlainText(sdk::ReadCredentialFile("headers_file", path)));
+  if (!path.empty()) lines = sdk::FilledLines(sdk::ReadTextFile("headers_file", path));
   std::erase_if(lines, [](const std::string& line) { return line.starts_with('#'); });
   for (size_t i = 0; i < lines.size(); ++i) {
     if (!IsHeader(lines[i]))

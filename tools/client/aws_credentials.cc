@@ -1,29 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/client/aws_credentials.h"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
 #include <cctype>
-#include <cstdlib>
 #include <filesystem>
 #include <format>
-#include <memory>
 
 #include "kernel/config/text.h"
 
 namespace chronik::client {
 namespace {
 
-std::string AwsVariable(const char* name, const std::string& fallback = "") {
-  const char* const value = std::getenv(name);
-  return value != nullptr && *value != '\0' ? value : fallback;
-}
-
-std::string AwsEndpoint(const char* variable, const std::string& fallback) {
-  const std::string url = AwsVariable(variable, fallback);
-  return url.substr(0, url.find_last_not_of('/') + 1);
-}
+using sdk::AwsCredentials;
+using sdk::EnvironmentVariable;
 
 // The elements that are read here have no attributes, and their values need no escapes.
 std::string AwsField(const std::string& body, const std::string& name) {
@@ -34,25 +23,30 @@ std::string AwsField(const std::string& body, const std::string& name) {
   return std::string(config::Trim(std::string_view(body).substr(0, end).substr(begin + name.size() + 2)));
 }
 
-void RequireSafeForCredentials(const std::string& variable, const std::string& url) {
-  if (!IsSafeForCredentials(url))
-    throw NoToken(variable + " must be https, or http to loopback or to the agent of ECS or EKS");
+// XML that is cut off could lack only the session token or the expiry.
+std::string CredentialField(const std::string& body, const char* name) {
+  const bool cut_off = config::Trim(body).starts_with('<') && body.find("</Credentials>") == std::string::npos;
+  return cut_off ? "" : AwsField(body, name);
 }
 
-std::string StsUrlOf(const AwsSettings& settings) {
-  const std::string url = AwsEndpoint("AWS_ENDPOINT_URL_STS", sdk::AwsStsUrl(settings.sts_region)) + "/";
-  RequireSafeForCredentials("AWS_ENDPOINT_URL_STS", url);
-  return url;
+// `failure` begins the text of every NoToken.
+sdk::AwsServices AwsServicesFor(const std::string& failure, const TokenLimits& limits) {
+  const auto send = [failure, limits](const sdk::AwsRequest& wanted) {
+    TokenRequest request(failure, wanted.url, sdk::ProxyUse::kForHttps, limits);
+    request.curl().Set(CURLOPT_CUSTOMREQUEST, wanted.method.c_str());
+    for (const std::string& header : wanted.headers) request.AddHeader(header);
+    if (!wanted.body.empty()) request.Post(wanted.body);
+    return request.Send(AwsErrorCode);
+  };
+  return {send, CredentialField};
 }
 
 std::string ProfileFile() {
-  return AwsVariable("AWS_SHARED_CREDENTIALS_FILE", AwsVariable("HOME") + "/.aws/credentials");
+  return EnvironmentVariable("AWS_SHARED_CREDENTIALS_FILE", EnvironmentVariable("HOME") + "/.aws/credentials");
 }
 
 sdk::AwsKeys KeysOfProfile(const std::string& profile) {
-  constexpr size_t kFileBytesMax = 16 << 20;
-  return sdk::ParseAwsProfile(
-      sdk::PlainText(sdk::ReadCredentialFile("AWS_SHARED_CREDENTIALS_FILE", ProfileFile(), kFileBytesMax)), profile);
+  return sdk::ReadAwsProfile("AWS_SHARED_CREDENTIALS_FILE", ProfileFile(), profile);
 }
 
 AwsCredentials FromNamedProfile(const std::string& profile) {
@@ -69,74 +63,36 @@ bool HasDefaultProfile() {
 }
 
 AwsCredentials FromWebIdentity(const AwsSettings& settings, const TokenLimits& limits) {
-  const std::string role = AwsVariable("AWS_ROLE_ARN");
+  const std::string role = EnvironmentVariable("AWS_ROLE_ARN");
   if (role.empty()) throw NoToken("AWS_WEB_IDENTITY_TOKEN_FILE needs AWS_ROLE_ARN");
-  const std::string token = ReadTokenFile("AWS_WEB_IDENTITY_TOKEN_FILE", AwsVariable("AWS_WEB_IDENTITY_TOKEN_FILE"));
-  const std::string failure = "no AWS credentials from AssumeRoleWithWebIdentity";
-  TokenRequest request(failure, StsUrlOf(settings), sdk::ProxyUse::kForHttps, limits);
-  request.Post(sdk::AwsRoleForm("AssumeRoleWithWebIdentity", role, AwsVariable("AWS_ROLE_SESSION_NAME")) +
-               "&WebIdentityToken=" + sdk::PercentEncode(token));
-  return ParseAwsCredentials(failure, request.Send(AwsErrorCode));
-}
-
-// Returns an empty string outside of ECS and EKS Pod Identity.
-std::string ContainerAgentUrl() {
-  const std::string relative = AwsVariable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI");
-  if (relative.starts_with('/')) return std::string("http://") + sdk::kAwsEcsAgent + relative;
-  // Any other first character would become part of the host name.
-  if (!relative.empty()) throw NoToken("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI must start with '/'");
-  const std::string full = AwsVariable("AWS_CONTAINER_CREDENTIALS_FULL_URI");
-  if (!full.empty()) RequireSafeForCredentials("AWS_CONTAINER_CREDENTIALS_FULL_URI", full);
-  return full;
-}
-
-AwsCredentials FromContainerAgent(const std::string& url, const TokenLimits& limits) {
-  const std::string file = AwsVariable("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE");
-  const std::string token = file.empty() ? AwsVariable("AWS_CONTAINER_AUTHORIZATION_TOKEN")
-                                         : ReadTokenFile("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", file);
-  const std::string failure = "no AWS credentials from the container agent";
-  TokenRequest request(failure, url, sdk::ProxyUse::kForHttps, limits);
-  if (!token.empty()) request.AddHeader("Authorization: " + token);
-  return ParseAwsCredentials(failure, request.Send(AwsErrorCode));
-}
-
-// Version 2 of the instance metadata service.
-AwsCredentials FromInstanceRole(const TokenLimits& limits) {
-  const std::string base = AwsEndpoint("AWS_EC2_METADATA_SERVICE_ENDPOINT", sdk::kAwsInstanceMetadataUrl);
-  const std::string failure = "no AWS credentials are configured, and the instance metadata service gives none";
-  const auto ask = [&](const char* method, const std::string& path, const std::string& header) {
-    TokenRequest request(failure, base + path, sdk::ProxyUse::kForHttps, limits);
-    request.curl().Set(CURLOPT_CUSTOMREQUEST, method);
-    request.AddHeader(header);
-    return std::string(config::Trim(request.Send(AwsErrorCode)));
-  };
-  const std::string session =
-      "X-aws-ec2-metadata-token: " + ask("PUT", "/latest/api/token", "X-aws-ec2-metadata-token-ttl-seconds: 300");
-  const std::string roles = "/latest/meta-data/iam/security-credentials/";
-  const std::string role = ask("GET", roles, session);
-  if (!sdk::IsAwsRoleName(role)) throw NoToken(failure + ": the response names no IAM role");
-  return ParseAwsCredentials(failure, ask("GET", roles + role, session));
+  const std::string token =
+      sdk::ReadTokenFile("AWS_WEB_IDENTITY_TOKEN_FILE", EnvironmentVariable("AWS_WEB_IDENTITY_TOKEN_FILE"));
+  return AwsServicesFor("no AWS credentials from AssumeRoleWithWebIdentity", limits)
+      .FromWebIdentity(sdk::AwsStsEndpoint(settings.sts_region), role, EnvironmentVariable("AWS_ROLE_SESSION_NAME"),
+                       token);
 }
 
 AwsCredentials OwnAwsCredentials(const AwsSettings& settings, const TokenLimits& limits) {
   if (!settings.profile.empty()) return FromNamedProfile(settings.profile);
-  const sdk::AwsKeys keys{AwsVariable("AWS_ACCESS_KEY_ID"), AwsVariable("AWS_SECRET_ACCESS_KEY"),
-                          AwsVariable("AWS_SESSION_TOKEN")};
+  const sdk::AwsKeys keys{EnvironmentVariable("AWS_ACCESS_KEY_ID"), EnvironmentVariable("AWS_SECRET_ACCESS_KEY"),
+                          EnvironmentVariable("AWS_SESSION_TOKEN")};
   if (keys.access_key.empty() != keys.secret_key.empty())
     throw NoToken("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY must be set together");
   if (!keys.access_key.empty()) return {keys};
-  if (!AwsVariable("AWS_WEB_IDENTITY_TOKEN_FILE").empty()) return FromWebIdentity(settings, limits);
-  if (!AwsVariable("AWS_PROFILE").empty() || HasDefaultProfile())
-    return FromNamedProfile(AwsVariable("AWS_PROFILE", "default"));
-  if (const std::string url = ContainerAgentUrl(); !url.empty()) return FromContainerAgent(url, limits);
-  if (config::ToLower(AwsVariable("AWS_EC2_METADATA_DISABLED")) == "true")
+  if (!EnvironmentVariable("AWS_WEB_IDENTITY_TOKEN_FILE").empty()) return FromWebIdentity(settings, limits);
+  if (!EnvironmentVariable("AWS_PROFILE").empty() || HasDefaultProfile())
+    return FromNamedProfile(EnvironmentVariable("AWS_PROFILE", "default"));
+  if (const std::string url = sdk::AwsContainerUrl(); !url.empty())
+    return AwsServicesFor("no AWS credentials from the container agent", limits).FromContainer(url);
+  if (config::ToLower(EnvironmentVariable("AWS_EC2_METADATA_DISABLED")) == "true")
     throw NoToken("no AWS credentials are configured, and AWS_EC2_METADATA_DISABLED is true");
-  return FromInstanceRole(limits);
+  return AwsServicesFor("no AWS credentials are configured, and the instance metadata service gives none", limits)
+      .FromInstanceRole(sdk::AwsInstanceMetadataEndpoint());
 }
 
 AwsCredentials AssumeRole(const sdk::AwsKeys& own, const AwsSettings& settings, const TokenLimits& limits) {
   const std::string failure = "no AWS credentials from AssumeRole for " + settings.role;
-  TokenRequest request(failure, StsUrlOf(settings), sdk::ProxyUse::kForHttps, limits);
+  TokenRequest request(failure, sdk::AwsStsEndpoint(settings.sts_region) + "/", sdk::ProxyUse::kForHttps, limits);
   request.Post(sdk::AwsRoleForm("AssumeRole", settings.role, settings.role_session) +
                (settings.external_id.empty() ? "" : "&ExternalId=" + sdk::PercentEncode(settings.external_id)));
   request.curl().Set(CURLOPT_AWS_SIGV4, ("aws:amz:" + settings.sts_region + ":sts").c_str());
@@ -153,30 +109,8 @@ AwsCredentials LoadAwsCredentials(const AwsSettings& settings, const TokenLimits
   return settings.role.empty() ? own : AssumeRole(own.keys, settings, limits);
 }
 
-// libcurl parses the URL, so that the host is the one that it will connect to.
-bool IsSafeForCredentials(const std::string& url) {
-  if (url.starts_with("https://")) return true;
-  const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> parsed(curl_url(), &curl_url_cleanup);
-  char* text = nullptr;
-  if (curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0) == CURLUE_OK)
-    curl_url_get(parsed.get(), CURLUPART_HOST, &text, 0);
-  const std::string host = text != nullptr ? text : "";
-  curl_free(text);
-  in_addr address{};
-  return host == "localhost" || host == "[::1]" || sdk::IsAwsContainerAgent(host) ||
-         (::inet_pton(AF_INET, host.c_str(), &address) == 1 && ntohl(address.s_addr) >> 24 == IN_LOOPBACKNET);
-}
-
-AwsCredentials ParseAwsCredentials(const std::string& failure, const std::string& body) {
-  const sdk::AwsKeys keys{AwsField(body, "AccessKeyId"), AwsField(body, "SecretAccessKey"),
-                          AwsField(body, "SessionToken") + AwsField(body, "Token")};
-  if (keys.access_key.empty() || keys.secret_key.empty())
-    throw NoToken(failure + ": the response lacks AccessKeyId or SecretAccessKey");
-  const std::string expiration = AwsField(body, "Expiration");
-  if (expiration.empty()) return {keys};
-  const std::optional<uint64_t> expires_ns = sdk::ParseAwsExpirationNs(expiration);
-  if (!expires_ns) throw NoToken(failure + ": the response has a malformed Expiration");
-  return {keys, std::chrono::sys_seconds(std::chrono::seconds(*expires_ns / 1'000'000'000))};
+sdk::AwsCredentials ParseAwsCredentials(const std::string& failure, const std::string& body) {
+  return sdk::AwsServices{nullptr, CredentialField}.Parse(failure, body);
 }
 
 std::string AwsErrorCode(const std::string& body) {

@@ -3,10 +3,8 @@
 // configured is the only one that is tried, so that a failure does not lead to another identity.
 #pragma once
 
-#include <chronik/sdk/aws.h>
+#include <chronik/sdk/aws_credentials.h>
 
-#include <chrono>
-#include <optional>
 #include <string>
 
 #include "tools/client/oauth_settings.h"
@@ -14,20 +12,12 @@
 
 namespace chronik::client {
 
-struct AwsCredentials {
-  sdk::AwsKeys keys;
-  std::optional<std::chrono::system_clock::time_point> expires = {};
-};
-
 // Throws NoToken or sdk::Error.
-AwsCredentials LoadAwsCredentials(const AwsSettings& settings, const TokenLimits& limits);
-
-// Plain http exposes tokens and keys, so it must not leave the machine.
-bool IsSafeForCredentials(const std::string& url);
+sdk::AwsCredentials LoadAwsCredentials(const AwsSettings& settings, const TokenLimits& limits);
 
 // Parses a response of STS, which is XML, or of the container agent or the instance metadata service, which are JSON.
-// Throws NoToken that begins with `failure`.
-AwsCredentials ParseAwsCredentials(const std::string& failure, const std::string& body);
+// Throws sdk::Error that begins with `failure`.
+sdk::AwsCredentials ParseAwsCredentials(const std::string& failure, const std::string& body);
 // Returns the code of an error of these services, if it has only letters. Their messages may echo a token.
 std::string AwsErrorCode(const std::string& body);
 

@@ -33,7 +33,7 @@ void TryCredentials(const std::string& text) try {
   CHRONIK_CHECK(IsBearerToken(SignMskToken(sdk::ParseAwsProfile(text, "default"), "eu-west-1", 0)));
   CHRONIK_CHECK(std::ranges::all_of(AwsErrorCode(text), [](unsigned char c) { return std::isalpha(c) != 0; }));
   CHRONIK_CHECK(IsBearerToken(SignMskToken(ParseAwsCredentials("service", text).keys, "eu-west-1", 0)));
-} catch (const NoToken& failure) {
+} catch (const sdk::Error& failure) {
   CHRONIK_CHECK(std::string(failure.what()).starts_with("service: the response"));
 }
 

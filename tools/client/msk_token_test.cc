@@ -48,19 +48,21 @@ TEST(MskRegion, IsInTheHostNamesOfMsk) {
 
 TEST(AwsServices, AreReachedInClearTextOnlyOnThisMachine) {
   for (const char* url : {"https://agent.example/a", "http://127.1.2.3:80/a", "http://localhost/a", "http://[::1]/a"})
-    EXPECT_TRUE(IsSafeForCredentials(url)) << url;
-  for (const char* url : {"", "agent.example", "http://127.0.0.1.example/", "http://127.0.0.1@agent.example/"})
-    EXPECT_FALSE(IsSafeForCredentials(url)) << url;
+    EXPECT_TRUE(sdk::IsSafeForAwsCredentials(url)) << url;
+  for (const char* url : {"", "agent.example", "http://127.0.0.1.example/", "http://127.0.0.1@agent.example/",
+                          "https://user:password@agent.example/"})
+    EXPECT_FALSE(sdk::IsSafeForAwsCredentials(url)) << url;
 }
 
 TEST(AwsCredentials, HaveTheirExpiryAndAreNeverPartial) {
   const std::string keys = "<Credentials><AccessKeyId>a</AccessKeyId><SecretAccessKey>\n b\n</SecretAccessKey>";
-  const AwsCredentials parsed = ParseAwsCredentials("STS", keys + "<Expiration>2023-11-14T22:13:20Z</Expiration>");
+  const sdk::AwsCredentials parsed =
+      ParseAwsCredentials("STS", keys + "<Expiration>2023-11-14T22:13:20Z</Expiration></Credentials>");
   EXPECT_EQ(parsed.keys.secret_key, "b");
-  EXPECT_EQ(parsed.expires, std::chrono::system_clock::from_time_t(1'700'000'000));
-  for (const std::string& body :
-       {keys.substr(0, keys.size() - 5), keys + "<Expiration>soon</Expiration>", std::string("[]")})
-    EXPECT_THROW(ParseAwsCredentials("STS", body), NoToken) << body;
+  EXPECT_EQ(parsed.expires_ns, 1'700'000'000'000'000'000U);
+  for (const std::string& body : {keys, keys.substr(0, keys.size() - 5) + "</Credentials>",
+                                  keys + "<Expiration>soon</Expiration></Credentials>", std::string("[]")})
+    EXPECT_THROW(ParseAwsCredentials("STS", body), sdk::Error) << body;
 }
 
 }  // namespace

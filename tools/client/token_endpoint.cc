@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/client/token_endpoint.h"
 
+#include <chronik/sdk/credential_inputs.h>
 #include <chronik/sdk/tls_credentials.h>
 
 #include <algorithm>
@@ -36,7 +37,8 @@ std::string FormField(const std::string& name, const std::string& value) {
 std::string AuthenticateClient(sdk::CurlTransfer& curl, const OAuthSettings& settings) {
   if (!settings.assertion_file.empty()) {  // RFC 7523
     return FormField("client_id", settings.client_id) +
-           FormField("client_assertion", ReadTokenFile("oauth.client.assertion.location", settings.assertion_file)) +
+           FormField("client_assertion",
+                     sdk::ReadTokenFile("oauth.client.assertion.location", settings.assertion_file)) +
            FormField("client_assertion_type", "urn:ietf:params:oauth:client-assertion-type:jwt-bearer");
   }
   const auto for_header = [&](const std::string& text) {

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/client/token_request.h"
 
-#include <chronik/sdk/secret_file.h>
 #include <json/json.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <format>
 #include <memory>
 #include <utility>
@@ -43,13 +41,6 @@ std::string JsonField(const std::string& body, const char* name) {
   } catch (const Json::Exception&) {
     return "";
   }
-}
-
-std::string ReadTokenFile(const std::string& option, const std::string& path) {
-  std::error_code ignored;
-  // Reading a pipe could not be interrupted.
-  if (std::filesystem::is_other(path, ignored)) throw NoToken(std::format("{} {} is not a regular file", option, path));
-  return sdk::ReadSecret(option, path);
 }
 
 }  // namespace chronik::client

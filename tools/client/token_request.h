@@ -57,7 +57,5 @@ class TokenRequest {
 
 // Returns an empty string unless `body` is a JSON object with such a string or number.
 std::string JsonField(const std::string& body, const char* name);
-// The only line of a file that a sidecar or Kubernetes rotates. Throws NoToken or sdk::Error.
-std::string ReadTokenFile(const std::string& option, const std::string& path);
 
 }  // namespace chronik::client

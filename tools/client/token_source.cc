@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <optional>
 
+#include <chronik/sdk/credential_inputs.h>
+
 #include "tools/client/aws_credentials.h"
 #include "tools/client/failure.h"
 #include "tools/client/msk_token.h"
@@ -17,7 +19,7 @@ constexpr std::chrono::seconds kGivenTokenLifetime{30};
 
 std::string GivenToken(const OAuthSettings& settings) try {
   if (settings.token_file.empty()) return settings.token;
-  const std::string token = ReadTokenFile("the token file", settings.token_file);
+  const std::string token = sdk::ReadTokenFile("the token file", settings.token_file);
   if (!IsBearerToken(token))
     throw NoToken("the token file " + settings.token_file + " must hold a token and nothing else");
   return token;
@@ -28,10 +30,12 @@ std::string GivenToken(const OAuthSettings& settings) try {
 // A token ends with its credentials. Those that look expired are used anyway, because this clock may be ahead.
 IssuedToken IssueMskToken(const AwsSettings& settings, const TokenLimits& limits) {
   constexpr std::chrono::seconds kLifetimeMin{20};
-  const AwsCredentials credentials = LoadAwsCredentials(settings, limits);
+  const sdk::AwsCredentials credentials = LoadAwsCredentials(settings, limits);
   const auto now = std::chrono::system_clock::now();
-  const auto left =
-      std::chrono::floor<std::chrono::seconds>(credentials.expires.value_or(now + kMskTokenLifetime) - now);
+  const auto left = credentials.expires_ns
+                        ? std::chrono::floor<std::chrono::seconds>(std::chrono::nanoseconds(*credentials.expires_ns) -
+                                                                   now.time_since_epoch())
+                        : kMskTokenLifetime;
   return {SignMskToken(credentials.keys, settings.region, std::chrono::system_clock::to_time_t(now)),
           std::clamp(left, kLifetimeMin, kMskTokenLifetime)};
 }
