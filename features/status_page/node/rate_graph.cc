@@ -36,9 +36,9 @@ Html RateGraph::Render() const {
   const std::string width = std::to_string(minutes * 60);
   const Html graph = Html::Element(std::format("svg preserveAspectRatio=none viewBox=\"-{} 0 {} 100\"", width, width),
                                    Html::Element("polyline points=\"" + points + "\"", {}));
-  return Html::Element(
-      "div", Html::Element("b", rates.empty() ? "-" : format_(rates.back())) + Html::Element("p", title_) + graph +
-                 Html::Element("p", std::format("{}{} min, peak {}", Html("last "), minutes, format_(peak))));
+  return Html::Element("div", Html::Element("b", rates.empty() ? "-" : format_(rates.back())) +
+                                  Html::Element("p", title_) + graph +
+                                  Html::Element("p", Html("last ") + minutes + " min, peak " + format_(peak)));
 }
 
 }  // namespace chronik::admin

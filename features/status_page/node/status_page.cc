@@ -2,7 +2,6 @@
 #include "features/status_page/node/status_page.h"
 
 #include <algorithm>
-#include <format>
 #include <functional>
 #include <map>
 #include <set>
@@ -281,10 +280,9 @@ Html Subtitle(const ClusterStatus& status, const ProgramFacts& facts) {
   const std::string& id = status.cluster.cluster_id;
   const Html stale =
       age < kStaleSeconds ? Html() : Judged(false, Html(" The broker is slow; this is ") + age + " s old.");
-  return Html::Element(
-      "p", std::format("{}{} as node {} sees it. Version {} (commit {}). Cluster version {}.{}", Html("Cluster "),
-                       id.empty() ? "(not formed yet)" : id, status.cluster.self.value, facts.version, facts.commit,
-                       status.cluster.cluster_version, stale));
+  return Html::Element("p", Html("Cluster ") + (id.empty() ? "(not formed yet)" : id) + " as node " +
+                                status.cluster.self.value + " sees it. Version " + facts.version + " (commit " +
+                                facts.commit + "). Cluster version " + status.cluster.cluster_version + "." + stale);
 }
 
 }  // namespace
