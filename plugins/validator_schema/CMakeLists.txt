@@ -1,5 +1,5 @@
-# A project of its own, which needs only the installed SDK and Debian's libraries. README.md has the commands.
-cmake_minimum_required(VERSION 3.25)
+# A project of its own, which needs only the installed SDK, GCC 16 and Debian's libraries. README.md has the commands.
+cmake_minimum_required(VERSION 4.4)
 project(validator_schema VERSION 1.0.0 LANGUAGES C CXX)
 
 find_package(chronik-sdk 1.4 REQUIRED)
@@ -11,21 +11,6 @@ chronik_add_plugin(validator_schema apicurio_ids.cc argument.cc avro_schema.cc a
   references.cc registry.cc registry_cache.cc registry_client.cc registry_connection.cc schema_store.cc schema_table.cc
   schemas_file.cc walk.cc)
 target_compile_options(validator_schema PRIVATE -Wall -Wextra)
-# g++ 12 wrongly reports an overlapping memcpy where a literal is added to a temporary std::string.
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  target_compile_options(validator_schema PRIVATE -Wno-restrict)
-endif()
 target_link_libraries(validator_schema PRIVATE ${schema_libraries})
 install(TARGETS validator_schema LIBRARY DESTINATION lib/chronik/plugins)
 install(FILES README.md DESTINATION share/doc/chronik-validator-schema)
-
-set(CPACK_GENERATOR DEB)
-set(CPACK_PACKAGE_NAME chronik-validator-schema)
-set(CPACK_PACKAGE_CONTACT "The chronik authors <maintainers@chronik.example.org>")
-set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "Schema validation of records for the chronik message broker")
-set(CPACK_STRIP_FILES ON)
-set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
-set(CPACK_DEBIAN_PACKAGE_SECTION net)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS chronik)
-set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-include(CPack)

@@ -1,5 +1,5 @@
 # Builds copies of two bundled plugins as a vendor would; tests/sdk/bundled.sh puts them into plugins/.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(bundled LANGUAGES C CXX)
 
 find_package(chronik-sdk 1.4 REQUIRED)
