@@ -114,6 +114,9 @@ if(CHRONIK_TESTS)
   include(GoogleTest)
 endif()
 
+# The part of std::format that the precompiled headers leave out.
+add_library(chronik_format STATIC ${PROJECT_SOURCE_DIR}/cmake/precompiled_format.cc)
+
 include(Features)
 include(Mutants)
 include(Optimization)

@@ -29,9 +29,6 @@ if(CHRONIK_CLANG)
   set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
 endif()
 
-add_library(chronik_format STATIC ${PROJECT_SOURCE_DIR}/cmake/precompiled_format.cc)
-target_compile_options(chronik_format PRIVATE "SHELL:-iquote \"${PROJECT_SOURCE_DIR}\"")
-
 # A precompiled header fits only sources that are compiled with the same code generation flags. CMake would compile
 # programs with -fPIE and libraries with -fPIC, and some packages add -pthread.
 function(_chronik_precompile_flags target kind)

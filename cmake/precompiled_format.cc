@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cmake/precompiled_format.h"
+#include "precompiled_format.h"
 
 #if _GLIBCXX_RELEASE == 16
 namespace std::__format {
