@@ -12,7 +12,4 @@ namespace chronik::config {
 // UTF-8 without NUL. The error is one sentence without the text.
 Status CheckText(std::string_view text);
 
-using chronik::ToLower;
-using chronik::Trim;
-
 }  // namespace chronik::config

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <format>
 
-#include "kernel/config/text.h"
+#include "kernel/base/ascii.h"
 
 namespace chronik::client {
 namespace {
@@ -16,16 +16,16 @@ using sdk::EnvironmentVariable;
 
 // The elements that are read here have no attributes, and their values need no escapes.
 std::string AwsField(const std::string& body, const std::string& name) {
-  if (!config::Trim(body).starts_with('<')) return JsonField(body, name.c_str());
+  if (!Trim(body).starts_with('<')) return JsonField(body, name.c_str());
   const size_t begin = body.find("<" + name + ">");
   const size_t end = body.find("</" + name + ">", begin);
   if (end == std::string::npos) return "";
-  return std::string(config::Trim(std::string_view(body).substr(0, end).substr(begin + name.size() + 2)));
+  return std::string(Trim(std::string_view(body).substr(0, end).substr(begin + name.size() + 2)));
 }
 
 // XML that is cut off could lack only the session token or the expiry.
 std::string CredentialField(const std::string& body, const char* name) {
-  const bool cut_off = config::Trim(body).starts_with('<') && body.find("</Credentials>") == std::string::npos;
+  const bool cut_off = Trim(body).starts_with('<') && body.find("</Credentials>") == std::string::npos;
   return cut_off ? "" : AwsField(body, name);
 }
 
@@ -84,7 +84,7 @@ AwsCredentials OwnAwsCredentials(const AwsSettings& settings, const TokenLimits&
     return FromNamedProfile(EnvironmentVariable("AWS_PROFILE", "default"));
   if (const std::string url = sdk::AwsContainerUrl(); !url.empty())
     return AwsServicesFor("no AWS credentials from the container agent", limits).FromContainer(url);
-  if (config::ToLower(EnvironmentVariable("AWS_EC2_METADATA_DISABLED")) == "true")
+  if (ToLower(EnvironmentVariable("AWS_EC2_METADATA_DISABLED")) == "true")
     throw NoToken("no AWS credentials are configured, and AWS_EC2_METADATA_DISABLED is true");
   return AwsServicesFor("no AWS credentials are configured, and the instance metadata service gives none", limits)
       .FromInstanceRole(sdk::AwsInstanceMetadataEndpoint());
