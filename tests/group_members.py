@@ -92,7 +92,7 @@ class Reader:
 
 
 def run_librdkafka_member(reader, addresses, topic, group, more, stopping):
-    # `retry.backoff.ms` stays at its 100 ms: a commit that version 2.0.2 repeats before it is connected to a new coordinator
+    # `retry.backoff.ms` stays at its 100 ms: a commit that librdkafka repeats before it is connected to a new coordinator
     # makes it look for one again, and with less it may never be connected in time. `socket.timeout.ms` is below the session's
     # timeout, as it may ask for the coordinator over a connection to one that has just gone, and waits for that long.
     consumer = confluent_kafka.Consumer({
@@ -127,22 +127,24 @@ def run_kafka_python_member(reader, addresses, topic, group, more, stopping):
     def send(ends):
         consumer.commit({kafka.TopicPartition(topic, p): kafka.OffsetAndMetadata(end, "") for p, end in ends.items()})
 
+    # The listener runs on the client's I/O thread, where a commit raises, and maybe after poll() has returned. So this thread
+    # applies the changes. It commits after every poll: a rebalance finds nothing uncommitted but what a failed commit left.
+    changes = collections.deque()
+
     class Listener(kafka.ConsumerRebalanceListener):
         def on_partitions_revoked(self, revoked):
-            reader.commit(send)
-            reader.gave_up([p.partition for p in revoked])
+            changes.append((reader.gave_up, [p.partition for p in revoked]))
 
         def on_partitions_assigned(self, assigned):
-            reader.got([p.partition for p in assigned])
+            changes.append((reader.got, [p.partition for p in assigned]))
 
-    def poll():
-        try:
-            return consumer.poll(int(COMMIT_EVERY_S * 1000))
-        except ValueError:  # kafka-python 2.0.2: its heartbeat's thread has closed a connection meanwhile
-            return {}
     consumer.subscribe([topic], listener=Listener())
     while not stopping.is_set():
-        for partition, records in poll().items():
+        polled = consumer.poll(int(COMMIT_EVERY_S * 1000))
+        while changes:
+            apply, partitions = changes.popleft()
+            apply(partitions)
+        for partition, records in polled.items():
             for record in records:
                 reader.saw(partition.partition, record.offset)
         reader.commit(send)

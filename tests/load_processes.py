@@ -14,10 +14,6 @@ import time
 import confluent_kafka
 import kafka
 
-import kafka_python_patch
-
-kafka_python_patch.skip_closed_connections()
-
 MESSAGE_BYTES = 100
 TURN_SECONDS = 0.002  # a writer that waits for each message by itself does little else
 PROCESSES = multiprocessing.get_context("spawn")  # a fork would take over halves of librdkafka
@@ -104,10 +100,10 @@ def write_idempotent(load, pipe):
 
 
 def write_with_retries(load, pipe):
-    """With kafka-python 2.0.2, which has no idempotence: each message at least once, in order."""
+    """With kafka-python, without idempotence: each message at least once, in order."""
     producer = kafka.KafkaProducer(
         bootstrap_servers=load.addresses.split(","), acks="all", retries=10000, max_in_flight_requests_per_connection=1,
-        linger_ms=5, retry_backoff_ms=20, reconnect_backoff_ms=20, reconnect_backoff_max_ms=100)
+        enable_idempotence=False, linger_ms=5, retry_backoff_ms=20, reconnect_backoff_ms=20, reconnect_backoff_max_ms=100)
     written = Written()
 
     def send(partition, number, value):

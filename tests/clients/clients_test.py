@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Goal: unmodified Kafka clients of Debian 12 work against one broker.
+"""Goal: unmodified Kafka clients work against one broker.
 
 Method: kcat, kafka-python and confluent-kafka each create a topic, produce with every acks value and codec they have, and
-read everything back in order. The clients are real, the broker is the release binary on loopback.
+read everything back in order. The clients are real, the broker is the release binary on loopback. kafka-python also sends
+the requests of Kafka 0.11, the oldest that the broker takes, and kcat those of librdkafka 2.0.
 """
 
 import subprocess
@@ -163,14 +164,17 @@ class Confluent(unittest.TestCase):
 
 
 class KafkaPython(unittest.TestCase):
+    api_version, codecs = None, CODECS
+
     def test_every_acks_and_codec_round_trips_in_order(self):
         with Chronikd() as broker:
-            admin = kafka.admin.KafkaAdminClient(bootstrap_servers=broker.address)
+            admin = kafka.admin.KafkaAdminClient(bootstrap_servers=broker.address, api_version=self.api_version)
             for acks in (0, 1, "all"):
-                for codec in CODECS:
+                for codec in self.codecs:
                     topic = f"python-{acks}-{codec}"
                     admin.create_topics([kafka.admin.NewTopic(topic, 1, 1)])
                     producer = kafka.KafkaProducer(bootstrap_servers=broker.address, acks=acks, linger_ms=5,
+                                                   api_version=self.api_version,
                                                    compression_type=None if codec == "none" else codec)
                     futures = [producer.send(topic, value, partition=0) for value in payloads(topic)]
                     producer.flush(WAIT_S)
@@ -178,7 +182,7 @@ class KafkaPython(unittest.TestCase):
                         future.get(WAIT_S)
                     producer.close()
                     consumer = kafka.KafkaConsumer(bootstrap_servers=broker.address, auto_offset_reset="earliest",
-                                                   consumer_timeout_ms=WAIT_S * 1000)
+                                                   consumer_timeout_ms=WAIT_S * 1000, api_version=self.api_version)
                     consumer.assign([kafka.TopicPartition(topic, 0)])
                     read = []
                     for message in consumer:
@@ -191,11 +195,11 @@ class KafkaPython(unittest.TestCase):
 
     def test_offsets_by_time_and_ends(self):
         with Chronikd() as broker:
-            producer = kafka.KafkaProducer(bootstrap_servers=broker.address, acks="all")
+            producer = kafka.KafkaProducer(bootstrap_servers=broker.address, acks="all", api_version=self.api_version)
             base = 1_700_000_000_000
             for i in range(10):
                 producer.send("times", f"{i}".encode(), partition=0, timestamp_ms=base + i * 1000).get(WAIT_S)
-            consumer = kafka.KafkaConsumer(bootstrap_servers=broker.address)
+            consumer = kafka.KafkaConsumer(bootstrap_servers=broker.address, api_version=self.api_version)
             partition = kafka.TopicPartition("times", 0)
             found = consumer.offsets_for_times({partition: base + 4500})[partition]
             self.assertEqual((found.offset, found.timestamp), (5, base + 5000))
@@ -204,6 +208,10 @@ class KafkaPython(unittest.TestCase):
             self.assertEqual(consumer.end_offsets([partition])[partition], 10)
             consumer.close()
             producer.close()
+
+
+class KafkaPythonWithOldRequests(KafkaPython):
+    api_version, codecs = (0, 11), ("none", "gzip", "snappy", "lz4")  # zstd came with Kafka 2.1
 
 
 class Kcat(unittest.TestCase):

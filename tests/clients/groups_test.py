@@ -105,19 +105,22 @@ class OneNode(unittest.TestCase):
             create_topic(broker.address)
             member = Member(broker.address)
             admin = kafka.KafkaAdminClient(bootstrap_servers=broker.address)
-            wait_until(lambda: [g.state for g in admin.describe_consumer_groups(["g"])] == ["PreparingRebalance"], 20, "it joins")
+            wait_until(lambda: admin.describe_groups(["g"])["g"]["group_state"] == "PreparingRebalance", 20, "it joins")
             admin.close()
             self.assertEqual(broker.terminate(within=20), 0)
             member.stopping = True
 
-    def test_kafka_python_commits_and_goes_on_from_there(self):
+    def test_kafka_python_commits_and_goes_on_with_the_requests_of_kafka_0_11(self):
+        self.test_kafka_python_commits_and_goes_on_from_there(api_version=(0, 11))
+
+    def test_kafka_python_commits_and_goes_on_from_there(self, api_version=None):
         with Chronikd(config=CONFIG) as broker:
             create_topic(broker.address)
             produce(broker.address, 0, 40)
             # A process of its own: its threads would outlive the test.
             program = ("import kafka, sys\n"
                        "c = kafka.KafkaConsumer('t', bootstrap_servers=sys.argv[1], group_id='py', auto_offset_reset='earliest',\n"
-                       "                        enable_auto_commit=False)\n"
+                       f"                        enable_auto_commit=False, api_version={api_version})\n"
                        "seen = []\n"
                        "while len(seen) < 40:\n"
                        "    for records in c.poll(1000).values():\n"
@@ -145,14 +148,14 @@ class OneNode(unittest.TestCase):
             produce(broker.address, 0, 4)
             wait_until(lambda: member.committed == numbers(0, 4), 30, "all is committed")
             admin = kafka.KafkaAdminClient(bootstrap_servers=broker.address)
-            self.assertEqual(admin.list_consumer_groups(), [("g", "consumer")])
-            described = admin.describe_consumer_groups(["g"])[0]
-            self.assertEqual((described.state, len(described.members)), ("Stable", 1))
-            offsets = admin.list_consumer_group_offsets("g")
+            self.assertEqual([(g["group_id"], g["protocol_type"]) for g in admin.list_groups()], [("g", "consumer")])
+            described = admin.describe_groups(["g"])["g"]
+            self.assertEqual((described["group_state"], len(described["members"])), ("Stable", 1))
+            offsets = admin.list_group_offsets("g")["g"]
             self.assertEqual({tp.partition: o.offset for tp, o in offsets.items()}, {p: 1 for p in range(PARTITIONS)})
             member.leave()
-            self.assertIs(admin.delete_consumer_groups(["g"])[0][1], kafka.errors.NoError)
-            self.assertEqual(admin.list_consumer_groups(), [])
+            self.assertEqual(admin.delete_groups(["g"]), {"g": "OK"})
+            self.assertEqual(admin.list_groups(), [])
             admin.close()
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Debian's Kafka clients and single requests against one broker with TLS, SASL, ACLs and quotas."""
+"""Kafka clients and single requests against one broker with TLS, SASL, ACLs and quotas."""
 
 import http.server
 import os
@@ -14,6 +14,7 @@ import unittest
 
 import confluent_kafka
 import kafka
+import kafka.net.sasl.oauth
 from broker_metrics import total
 from chronik_process import CHRONIKD, deadline_for, seeded_random, wait_until
 from cluster_nodes import ctl, read_all
@@ -100,10 +101,11 @@ class Authentication(NodeTest):
 
     def test_kafka_python_connects_by_every_mechanism_with_the_first_handshake(self):
         self.create("python")
-        provider = type("Provider", (), {"token": lambda _: self.node.provider.token("alice")})()
-        for mechanism in MECHANISMS:
+        provider = type("Provider", (kafka.net.sasl.oauth.AbstractTokenProvider,),
+                        {"token": lambda _: self.node.provider.token("alice")})()
+        for mechanism in MECHANISMS:  # Kafka 0.11 has only SaslHandshake 0, after which the tokens have no request header
             producer = kafka.KafkaProducer(
-                bootstrap_servers=self.node.address_of("SASL_SSL"), security_protocol="SASL_SSL", api_version=(2, 5, 0),
+                bootstrap_servers=self.node.address_of("SASL_SSL"), security_protocol="SASL_SSL", api_version=(0, 11),
                 ssl_cafile=str(self.node.authority.cert), sasl_mechanism=mechanism, sasl_plain_username="alice",
                 sasl_plain_password=PASSWORD, sasl_oauth_token_provider=provider, max_block_ms=deadline_for(30) * 1000)
             producer.send("python", mechanism.encode()).get(deadline_for(30))

@@ -3,7 +3,7 @@
 every message is there, once for each idempotent producer, in order, and soon. (S18)
 
 Method: three nodes, six partitions, messages of 100 bytes, written by three processes with kafka-python (acks=all with
-retries; version 2.0.2 has no idempotence, so what it wrote may be there twice, and how often is printed) and two with
+retries and without idempotence, so what it wrote may be there twice, and how often is printed) and two with
 librdkafka (idempotent). Another process reads along with its partitions assigned, and a group of three consumers of kafka-python, which
 commit after every poll. The leader of partition 0 gets kill -9, then another node SIGTERM; each is started again.
 
@@ -99,7 +99,7 @@ class Group:
               f"failed commits {dict(self.ledger.failures)}")
         for node in self.cluster.nodes.values():
             admin = kafka.KafkaAdminClient(bootstrap_servers=node.address)
-            offsets = admin.list_consumer_group_offsets("g")
+            offsets = admin.list_group_offsets("g")["g"]
             admin.close()
             assert {tp.partition: o.offset for tp, o in offsets.items()} == ends, offsets
 

@@ -105,8 +105,8 @@ class StrictWriter(threading.Thread):
 
     def __init__(self, addresses, topic, acks):
         super().__init__(daemon=True)
-        self.producer = kafka.KafkaProducer(bootstrap_servers=addresses, acks=acks, retries=0, api_version=(2, 5, 0),
-                                            request_timeout_ms=180_000, max_block_ms=180_000)
+        self.producer = kafka.KafkaProducer(bootstrap_servers=addresses, acks=acks, retries=0, enable_idempotence=False,
+                                            request_timeout_ms=180_000, delivery_timeout_ms=181_000, max_block_ms=180_000)
         self.topic, self.acked, self.failed, self.stopping = topic, [], [], threading.Event()
         self.start()
 

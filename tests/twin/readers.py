@@ -12,10 +12,6 @@ from writers import settings_of
 
 Record = collections.namedtuple("Record", "partition offset key value")
 OUT_OF_RANGE = "OFFSET_OUT_OF_RANGE"
-IS_DEBIANS_KAFKA_PYTHON = kafka.__version__ == "2.0.2"
-if IS_DEBIANS_KAFKA_PYTHON:
-    import kafka_python_patch
-    kafka_python_patch.skip_closed_connections()
 
 
 def digest(values):
@@ -128,8 +124,6 @@ class KafkaPython(Reader):
         usual = {"bootstrap_servers": stage.bootstrap, "group_id": stage.name("group"), "enable_auto_commit": False,
                  "request_timeout_ms": FULL_WAIT_MS + 5000, "check_crcs": False, "max_poll_records": 100_000,
                  "reconnect_backoff_max_ms": 500}
-        if IS_DEBIANS_KAFKA_PYTHON:
-            usual["api_version"] = (2, 5, 0)  # its probe gives up after 2 s
         self.consumer = kafka.KafkaConsumer(**usual | {key.replace(".", "_"): v for key, v in dict(settings).items()})
 
     def partition(self, index=0):
