@@ -6,6 +6,7 @@ Method: confluent-kafka's transactional producer against the release binary; one
 while transactions are open.
 """
 
+import contextlib
 import unittest
 
 import confluent_kafka
@@ -68,6 +69,12 @@ def coordinator_of(cluster, name, topic="__transaction_state"):
     through = 1 if cluster.nodes[1].process.poll() is None else 2
     leaders = wait_until(lambda: ClusterTest.settled(cluster.leaders(topic, through)), 20, "coordinators")
     return leaders[abs(code) % len(leaders)]
+
+
+def find_coordinator(node, key, key_type):
+    """The coordinator that this node names for a group (0) or a transactional id (1), once there is one."""
+    with contextlib.closing(Connection(node.address, 120)) as connection:
+        return wait_until(lambda: max(0, connection.ask("FindCoordinator", 2, key=key, key_type=key_type)["node_id"]), 60, key)
 
 
 class OneNode(unittest.TestCase):
@@ -161,15 +168,16 @@ class OneNode(unittest.TestCase):
 class FromTopicToTopic:
     """Copies "in" to "out", offsets and copies in one transaction, and begins again from the group's offsets when refused."""
 
-    def __init__(self, address):
-        self.address = address
+    def __init__(self, address, group):
+        self.address, self.group = address, group
 
-    def run(self, count, disturb=lambda copied: None):
+    def run(self, count, disturb=lambda: None):
+        """Copies at least `count` records, and returns how many."""
         copied = 0
         while copied < count:
             producer = transactional(self.address, "copier")
             consumer = confluent_kafka.Consumer({
-                "bootstrap.servers": self.address, "group.id": "copiers", "auto.offset.reset": "earliest", "log_level": 0,
+                "bootstrap.servers": self.address, "group.id": self.group, "auto.offset.reset": "earliest", "log_level": 0,
                 "enable.auto.commit": False, "isolation.level": "read_committed", "reconnect.backoff.max.ms": 200})
             consumer.subscribe(["in"])
             try:
@@ -180,7 +188,7 @@ class FromTopicToTopic:
                     producer.begin_transaction()
                     for message in batch:
                         producer.produce("out", message.value(), partition=message.partition())
-                    disturb(copied)
+                    disturb()
                     producer.send_offsets_to_transaction(consumer.position(consumer.assignment()),
                                                          consumer.consumer_group_metadata(), 30)
                     producer.commit_transaction(60)
@@ -190,6 +198,7 @@ class FromTopicToTopic:
                     producer.abort_transaction(60)
             finally:
                 consumer.close()
+        return copied
 
 
 class ThreeNodes(ClusterTest):
@@ -214,21 +223,27 @@ class ThreeNodes(ClusterTest):
                 committed += written
         wait_until(lambda: values(addresses) == sorted(committed), 30, "what was committed is seen, nothing else")
 
-    @unittest.skipIf(confluent_kafka.libversion()[1] >= 0x020D0000,
-                     "this librdkafka never ends send_offsets_to_transaction() if the group's coordinator dies meanwhile")
     def test_a_copy_is_exactly_once_though_nodes_are_killed(self):
         addresses = self.cluster.addresses
         source = confluent_kafka.Producer({"bootstrap.servers": addresses, "log_level": 0})
         for i in range(600):
             source.produce("in", str(i).encode(), partition=i % PARTITIONS)
         self.assertEqual(source.flush(30), 0)
-        killed = []
+        nodes, killed = self.cluster.nodes, []
+        # The group's coordinator dies with that of the transactions.
+        group = next(name for name in (f"copiers-{n}" for n in range(100))
+                     if find_coordinator(nodes[1], name, 0) == find_coordinator(nodes[1], "copier", 1))
 
-        def disturb(copied):
-            if copied >= 200 and not killed:
+        # librdkafka never ends send_offsets_to_transaction() if the coordinator that it knows for the group is dead (its issue
+        # 5511). So the node dies in the first transaction of a new producer, which asks for the coordinator after it has moved.
+        def disturb():
+            if not killed:
                 killed.append(coordinator_of(self.cluster, "copier"))
-                self.cluster.nodes[killed[0]].kill()
-        FromTopicToTopic(addresses).run(600, disturb)
+                nodes[killed[0]].kill()
+                wait_until(lambda: all(find_coordinator(nodes[n], group, 0) not in killed for n in nodes if n not in killed),
+                           60, "the group has a new coordinator")
+        copier = FromTopicToTopic(addresses, group)
+        copier.run(600 - copier.run(200), disturb)
         self.assertTrue(killed)
         wait_until(lambda: values(addresses, "out") == sorted(str(i).encode() for i in range(600)), 30, "each is there once")
 

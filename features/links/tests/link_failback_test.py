@@ -220,8 +220,6 @@ class Disorder(FailbackTest):
         self.assertIn("topic 't' still takes records", refused.stderr)
         self.assertEqual((refused.returncode, self.topics(self.primary)), (1, ["t"]))
 
-    @unittest.skipIf(0x02040000 <= confluent_kafka.libversion()[1] < 0x020A0000,
-                     "librdkafka 2.4 to 2.8 corrupts its metadata cache when a topic's id changes")
     def test_members_that_run_through_a_failback_skip_no_record(self):
         self.take_over(self.standby, "--accept-loss")
         lost, new = self.write(self.primary, 2), self.write(self.standby, 4)
