@@ -7,6 +7,7 @@ Method: three workers of each client against three nodes, which lead two partiti
 import os
 import pathlib
 import subprocess
+import sys
 import time
 import unittest
 
@@ -98,9 +99,8 @@ class FranzGo(FailingJobs, ClusterTest):
     command = (PEERS / "go/shareworker",)
 
 
-@needs("python/bin/python")
 class ConfluentKafka(FailingJobs, ClusterTest):
-    command = (PEERS / "python/bin/python", pathlib.Path(__file__).parent / "interop/python/share_worker.py")
+    command = (sys.executable, pathlib.Path(__file__).parent / "interop/python/share_worker.py")
 
 
 if __name__ == "__main__":

@@ -9,6 +9,7 @@ import collections
 import pathlib
 import random
 import subprocess
+import sys
 import unittest
 
 import confluent_kafka
@@ -96,9 +97,8 @@ class FranzGo(KeyOrder, ClusterTest):
     command = (PEERS / "go/shareworker",)
 
 
-@needs("python/bin/python")
 class ConfluentKafka(KeyOrder, ClusterTest):
-    command = (PEERS / "python/bin/python", pathlib.Path(__file__).parent / "interop/python/retrying_worker.py")
+    command = (sys.executable, pathlib.Path(__file__).parent / "interop/python/retrying_worker.py")
 
 
 if __name__ == "__main__":

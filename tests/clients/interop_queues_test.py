@@ -8,6 +8,7 @@ import itertools
 import pathlib
 import re
 import subprocess
+import sys
 import threading
 import unittest
 
@@ -88,9 +89,8 @@ class Workers(ClusterTest):
     def test_franz_go(self):
         self.check(PEERS / "go/shareworker")
 
-    @needs("python/bin/python")
     def test_confluent_kafka(self):
-        self.check(PEERS / "python/bin/python", "-c", EXAMPLE)
+        self.check(sys.executable, "-c", EXAMPLE)
 
     @needs("java/classes/ToolShell.class")
     def test_tools(self):

@@ -9,6 +9,7 @@ import os
 import pathlib
 import queue
 import subprocess
+import sys
 import threading
 import unittest
 
@@ -277,12 +278,11 @@ class Client:
 
 
 class PythonClient(Client):
-    script = "install_python_clients.sh"
-    needs = PEERS / "python/bin/python"
+    needs = pathlib.Path(sys.executable)
 
-    @classmethod
-    def of(cls, name):
-        return (str(cls.needs), "-B", str(PROGRAMS / "python" / name))
+    @staticmethod
+    def of(name):
+        return (sys.executable, "-B", str(PROGRAMS / "python" / name))
 
 
 class KafkaPython(PythonClient, unittest.TestCase):

@@ -166,7 +166,6 @@ class FranzGoTransactions(V2, Transactions, unittest.TestCase):
 
 
 class ConfluentTransactions(Transactions, unittest.TestCase):
-    script = "install_python_clients.sh"
     needs = interop_test.PythonClient.needs
     command = interop_test.PythonClient.of("confluent_transactions.py")
     group = "copy"  # librdkafka waits for ever for a group's coordinator that is gone (its issue 5511)

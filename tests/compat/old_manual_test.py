@@ -21,7 +21,7 @@ from upgrade_steps import UpgradeSteps
 
 # The release's tests of the pages that are no procedures. A failure names no section, so a link to the page suffices.
 PAGE_TESTS = {
-    "tutorial_test.DebianClient": "getting-started",
+    "tutorial_test.DebianClient": "getting-started",  # in this tree, the class is PythonClient
     "developer_pages_test.Docker": "docker",
     "developer_pages_test.Programs.test_producing": "producing",
     "developer_pages_test.Programs.test_producing_from_the_command_line": "producing",

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Goal: docs/getting-started.md and its examples work as they are written, and print what the page shows.
 
-Method: the page's `sh` blocks run as one script on free ports, without the commands that build or download. Debian's Python
-client has no share consumer, so the queue and Java run only with the clients of `.ci/run interop`.
+Method: the page's `sh` blocks run as one script on free ports, without the commands that build or download. The section on
+Java runs only with the clients of `.ci/run interop`.
 """
 
+import importlib.metadata
 import pathlib
 import re
 import shutil
@@ -58,22 +59,23 @@ class TutorialTest(unittest.TestCase):
                           if line.split() not in printed and not DEPENDS_ON_TIMING.search(line)], [], output)
 
 
-class DebianClient(TutorialTest):
-    def test_up_to_the_queue(self):
-        self.follow(without=("Work off a queue", "The same in Java"))
+class PythonClient(TutorialTest):
+    def test_all_but_java(self):
+        self.follow(without=("The same in Java",))
+
+    def test_the_page_installs_the_client_that_is_tested(self):
+        self.assertIn(f"pip install confluent-kafka=={importlib.metadata.version('confluent-kafka')}\n", PAGE)
 
     def test_the_excerpts_are_from_the_examples(self):
         lines = {line.strip() for path in SOURCE.glob("examples/python/*.py") for line in path.read_text().splitlines()}
         self.assertEqual(set(shown_lines("python", PAGE)) - lines, set())
 
 
-class CurrentClients(TutorialTest):
-    @unittest.skipUnless((PEERS / "python/requirements.txt").exists() and any(PEERS.glob("java/lib/kafka-clients-*")),
-                         "the Python and Java clients are not installed; see tests/peers")
+class JavaClient(TutorialTest):
+    @unittest.skipUnless(any(PEERS.glob("java/lib/kafka-clients-*")), "the Java client is not installed; see tests/peers")
     def test_the_whole_page(self):
         java = shutil.which("java")  # the page's own PATH has only Debian's, which is too old for the examples
-        self.follow(prelude=f'PATH="{PEERS}/python/bin:$PATH"\n'
-                            f'java() {{ ln -sfn "{PEERS}/java/lib" java/lib; "{java}" "$@"; }}\n')
+        self.follow(prelude=f'java() {{ ln -sfn "{PEERS}/java/lib" java/lib; "{java}" "$@"; }}\n')
 
 
 if __name__ == "__main__":

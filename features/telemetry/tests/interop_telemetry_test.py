@@ -4,13 +4,14 @@
 Method: each client produces until OpenTelemetry's own library finds its metric in a request to a mock collector.
 """
 
-import json
 import pathlib
 import subprocess
 import sys
 import unittest
 
+from google.protobuf.json_format import MessageToDict
 from mock_collector import Collector
+from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest
 
 from chronik_process import Chronikd, wait_until
 from cluster_nodes import ClusterTest
@@ -21,14 +22,7 @@ from interop_queues_test import needs
 from interop_tools_test import Shell
 
 JAVA = interop_test.Java.command[:-1]
-PYTHON = interop_test.PEERS / "python/bin/python"
 PREFIX = "org.apache.kafka.producer."
-DECODER = """
-import sys
-from google.protobuf.json_format import MessageToJson
-from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceRequest
-print(MessageToJson(ExportMetricsServiceRequest.FromString(sys.stdin.buffer.read())))
-"""
 PRODUCER = """
 import sys, confluent_kafka
 producer = confluent_kafka.Producer({"bootstrap.servers": sys.argv[1], "client.id": "app-c"})
@@ -40,7 +34,7 @@ while True:
 
 def positive_gauges(body):
     """Yields the client id, the software and the metric's name for each gauge above zero."""
-    for resource in json.loads(subprocess.check_output([PYTHON, "-c", DECODER], input=body)).get("resourceMetrics", []):
+    for resource in MessageToDict(ExportMetricsServiceRequest.FromString(body)).get("resourceMetrics", []):
         labels = {pair["key"]: pair["value"].get("stringValue") for pair in resource["resource"]["attributes"]}
         for metric in (metric for scope in resource["scopeMetrics"] for metric in scope["metrics"]):
             assert metric["name"].startswith(PREFIX), metric
@@ -49,7 +43,6 @@ def positive_gauges(body):
 
 
 @needs("java/classes/ToolShell.class")
-@needs("python/requirements.txt")
 class RealClients(ClusterTest):
     def tool(self, arguments):
         status, output, errors = self.shell.run(f"ClientMetricsCommand {arguments}")
@@ -71,7 +64,7 @@ class RealClients(ClusterTest):
         self.tool(f"--alter --name apps --metrics {PREFIX} --interval 1000 --match client_id=app-.*")
         self.assertEqual(self.tool("--list").split(), ["apps"])
         self.assertIn("match=client_id=app-.*", self.tool("--describe --name apps"))
-        self.await_metrics("app-c", "confluent-kafka-python", PYTHON, "-c", PRODUCER, node.address)
+        self.await_metrics("app-c", "confluent-kafka-python", sys.executable, "-c", PRODUCER, node.address)
         self.await_metrics("app-java", "apache-kafka-java", *JAVA, "org.apache.kafka.tools.ProducerPerformance",
                            "--bootstrap-server", node.address, "--topic", "t", "--num-records", "10000", "--record-size", "1",
                            "--throughput", "5", "--command-property", "client.id=app-java")
