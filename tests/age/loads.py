@@ -25,7 +25,7 @@ def write_live(cluster, steps, size=100):
     """Deletes one key and writes all others. The values supersede the history, or push it beyond `retention.bytes`."""
     cluster.client.produce([batch(b"deleted", DEAD), batch(b"deleted", None)])
     values = [live_value(key, steps, size) for key in KEYS]
-    cluster.live = list(zip(cluster.client.produce(map(batch, KEYS, values)), values, strict=True))
+    cluster.live = list(zip(cluster.client.produce(map(batch, KEYS, values, strict=True)), values, strict=True))
 
 
 def batches(cluster, steps):

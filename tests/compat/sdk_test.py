@@ -35,7 +35,6 @@ class Checks(unittest.TestCase):
 
     def unpack_template(self, release):
         with tarfile.open(release / "template.tar.xz") as tar:
-            tar.extraction_filter = getattr(tarfile, "data_filter", None)
             tar.extractall(self.root / release.name)
         return self.root / release.name
 

@@ -153,6 +153,5 @@ class StoredNodes:
         for node in self.nodes.values() if archive.parent in RELEASES[:-1] else ():
             node.env[MIGRATE] = "true"
         with tarfile.open(archive) as tar:
-            tar.extraction_filter = getattr(tarfile, "data_filter", None)
             tar.extractall(self.root)
         return json.loads((self.root / "expected.json").read_text())
