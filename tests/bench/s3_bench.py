@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """snapshot_s3 beside curl against the same versitygw in the same run: put and get objects of 64 and 256 MiB, best of three.
-Prints a table of Markdown for docs/benchmarks.md. usage: PYTHONPATH=tests tests/bench/s3_bench.py
+Prints a table of Markdown for docs/benchmarks.md. usage: PYTHONPATH=tests build/python/bin/python tests/bench/s3_bench.py
 Both sign with SigV4 and leave the payload unsigned; curl sends one request, the plugin parts of its default size."""
 
 import os

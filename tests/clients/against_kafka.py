@@ -1,8 +1,8 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Runs tests of interop_test.py against Apache Kafka: what fails there, too, is not chronik's fault.
 
-usage: PYTHONPATH=tests tests/clients/against_kafka.py KafkaJs.test_every_codec_keeps_keys_values_and_headers ...
+usage: PYTHONPATH=tests build/python/bin/python tests/clients/against_kafka.py KafkaJs.test_every_codec_keeps_keys_values_and_headers ...
 Needs what tests/peers/install_kafka_broker.sh installs. Kafka may list a topic for a moment after it answered that it is deleted:
 there the test of admins can fail.
 """

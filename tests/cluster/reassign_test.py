@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Partitions move and leaders are elected as a client asks over the wire (KIP-455, KIP-460), while messages flow.
 
-Method: a real cluster; frames built by hand, as Debian's Kafka clients for Python have none of these requests.
+Method: a real cluster; frames built by hand.
 """
 
 import itertools

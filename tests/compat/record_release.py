@@ -1,8 +1,8 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Records the last release of releases.py from its own programs. Files that exist are kept: a recording is never replaced.
 
-usage: PYTHONPATH=tests tests/compat/record_release.py
+usage: PYTHONPATH=tests build/python/bin/python tests/compat/record_release.py
 """
 
 import pathlib

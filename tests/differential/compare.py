@@ -1,10 +1,11 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Sends the same generated sequences of requests to Apache Kafka and to chronik, and reports every difference that
 known_differences.py does not list. Exits with 1 if there is one, and with 77 if Kafka is not installed
 (tests/peers/install_kafka_broker.sh).
 
-    PYTHONPATH=tests tests/differential/compare.py [--secured] [--seeds FIRST..LAST] [--record FILE | --replay FILE] [--show]
+    PYTHONPATH=tests build/python/bin/python tests/differential/compare.py [--secured] [--seeds FIRST..LAST]
+        [--record FILE | --replay FILE] [--show]
 """
 
 import argparse

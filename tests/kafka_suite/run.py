@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Runs Apache Kafka's own tests against chronikd. Exits with 1 if a test fails that differences.tsv does not explain."""
 

@@ -60,7 +60,7 @@ class Churn(Workload):
 
     def delete_groups(self):
         """A coordinator expires groups only after it has led for ten minutes, which the restarts may never allow.
-        Debian's client lacks this call. The nodes are asked in turn, and groups that stay show in the levels."""
+        The nodes are asked in turn, and groups that stay show in the levels."""
         cluster = self.cluster
         node = cluster.nodes[1 + self.steps % len(cluster.nodes)]
         with (contextlib.suppress(OSError, AssertionError, TypeError),  # the node may be restarting, and give no response

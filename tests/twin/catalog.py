@@ -29,7 +29,7 @@ class Play:
         return f"--nodes {self.nodes} --story {self.story} --seeds {self.seed}"
 
 
-# The plays of the default test. Their stories must work with Debian's clients.
+# The plays of the default test.
 QUICK = [Play(1, name, seed) for name, seeds in {
     "replay": (12, 21), "batch_job": (22,), "full_topic": (15,), "quiet_topic": (16,), "paused_table_reader": (25,),
     "deleted_keys": (2,), "transactional_table": (4,), "lag_monitor": (7,), "tuned_backlog": (5, 19),

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Plays the same seeded stories on Apache Kafka and on chronik, and compares what the applications get.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures a node with much data: time to ready and throughput by the number of batches, and its time to compact many keys.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures, in one run, what archiving costs a producer and how fast a tiered topic is read, and prints the tables of
 docs/benchmarks.md. Use a quiet machine.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures the load that would fill the busiest thread of a node: three nodes, RF 3, TLS between them.
 

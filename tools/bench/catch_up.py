@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures a follower that catches up from two leaders over one slow link, with real TCP in network namespaces.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures how fast one partition tiers and reads with a bucket that answers after 30 ms, at 80 MB/s for each connection.
 

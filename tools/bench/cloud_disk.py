@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Counts what a steady load costs a disk: one node on ext4 on a loop device of its own. Needs root.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures chronik beside Apache Kafka on this machine, in turn (A B A B ...), with the same client, and prints ratios.
 

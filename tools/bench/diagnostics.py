@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures the CPU that diagnostics cost: chronikd beside the same program without features, in alternating short rounds.
 They cost by the request, so each request has one small record. Exits with 1 above 2 %."""

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures the produce throughput that erasing costs, under steady DeleteRecords, compaction and deletions of topics. Rounds with
 a short erase_delay alternate with rounds in which it is too long for any erasure. Exits with 1 above 5 %."""

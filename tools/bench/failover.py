@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Kills a partition's leader again and again, and prints the gaps in acknowledgements that librdkafka sees with its defaults."""
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """What partitions cost that nobody uses: a cluster of three nodes on loopback gets topics with so many partitions, three
 replicas each, rests, and is restarted. Prints a Markdown table, a row per number of partitions: CPU of each node at

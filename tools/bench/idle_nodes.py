@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Compares the CPU time of idle nodes with that of the latest release, or of the installation that the argument names.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures job queues beside Apache Kafka on three nodes. Java's share consumers wait on six partitions, and commit after each
 poll. The time runs from the first job sent to the last acknowledgement confirmed. Both clusters stay awake, because a pause

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures a queue in key order beside a consumer group, on one partition. Java's consumers run a backlog of jobs with random
 keys, and check the order of each key. The consumer group has one member, because others would get no partition. The bytes are

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures a link from a large and distant Apache Kafka with a quota: the share of the quota that arrives as records, and
 the time that a committed offset takes to arrive. A relay delays Kafka's responses."""

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures a link beside MirrorMaker 2. Each copies the same backlog from a node of Apache Kafka to a new one of chronik."""
 

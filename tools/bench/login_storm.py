@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures how long an established producer waits while 3,000 clients begin TLS (RSA 2048) and SASL at once on its leader.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures one node's peak memory against broker.memory_budget, under three loads at once: producers at full speed, consumers
 that never read, and idle partitions. Exits with 1 if the peak exceeds 1.25 times the budget, a record is out of order, or a

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Compares a node's peak resident memory with its budget of 256 MiB, under loads that aim at it. Fails above 1.25 times.
 

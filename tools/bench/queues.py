@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures share groups beside Apache Kafka: Java's consumers accept a backlog of 200 B records in six partitions."""
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Lists the benchmarks, or runs one by name. They need a quiet machine and a release build, which CHRONIK_BUILD selects."""
 

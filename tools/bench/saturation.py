@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures the CPU time of each kind of thread of chronikd, and the load at which one such thread would fill a core. It also
 bounds the replication lag. Variables such as CHRONIK_PLUGINS_TRANSPORT_IO_THREADS=4 are given as arguments.

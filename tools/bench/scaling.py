@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """How chronik alone scales on one node: with shards, connections, partitions and the size of a message. Prints a Markdown table a
 subject; the ratios are to its first row. About 10 minutes on a quiet machine.

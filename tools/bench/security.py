@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures throughput under TLS beside Apache Kafka, and what 10,000 ACLs cost. The brokers take turns in each round.
 

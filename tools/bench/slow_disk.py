@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures what one slow disk of three costs the clients, and whether equal disks under full load cause hand-overs.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures both durabilities on this disk, and with a delay added to each sync, as on a network volume. Prints a table.
 

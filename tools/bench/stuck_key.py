@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures what the waiting jobs of one stuck key cost the other keys of a queue in key order, on one node.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures whether one node forwards the pushes of many clients to a distant collector, within its memory budget.
 

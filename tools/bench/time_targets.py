@@ -15,7 +15,6 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PYTHON = "/usr/bin/python3"  # Debian's Kafka clients are installed for this interpreter
 
 
 def tests_that_report() -> dict[str, pathlib.Path]:
@@ -25,7 +24,8 @@ def tests_that_report() -> dict[str, pathlib.Path]:
 
 def run(test: pathlib.Path, figures: str) -> bool:
     environment = {"PYTHONPATH": str(ROOT / "tests"), "CHRONIK_TEST_LONG": "1", "CHRONIK_TIMINGS": figures}
-    return subprocess.run([PYTHON, "-B", test], env=os.environ | environment, stdout=sys.stderr, check=False).returncode == 0
+    command = [sys.executable, "-B", str(test)]
+    return subprocess.run(command, env=os.environ | environment, stdout=sys.stderr, check=False).returncode == 0
 
 
 def print_table(lines: list[str]) -> bool:

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures the CPU time that validator_schema takes for a record of about 1 KiB, alone and in a broker.
 

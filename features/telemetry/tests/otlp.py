@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The parts of OTLP's protobuf messages that the tests need; Debian has no package of them."""
+"""The parts of OTLP's protobuf messages that the tests need."""
 
 import io
 
