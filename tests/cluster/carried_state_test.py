@@ -47,14 +47,13 @@ class Billing(threading.Thread):
         self.consumer = new_consumer(node.address, "billing", {
             "auto.offset.reset": "latest", "enable.auto.commit": True, "auto.commit.interval.ms": 100,
             "topic.metadata.refresh.interval.ms": 500, "reconnect.backoff.max.ms": 200})
-        self.node, self.seen, self.stopping, self.closing = node, seen, False, False
+        self.node, self.seen, self.stopping = node, seen, False
         self.consumer.subscribe(["t"])
         self.start()
 
     def run(self):
         while not self.stopping:
             self.seen.update(record.value() for record in self.consumer.consume(100, 0.1) if not record.error())
-        self.closing = True
         self.consumer.close()
 
     def has_left(self):
@@ -62,11 +61,10 @@ class Billing(threading.Thread):
         return group["error_code"] == 0 and group["group_state"] == "Empty"
 
     def stop(self):
-        """Waits until the consumer has committed and left. close() itself never returns in librdkafka 2.0.2 if the consumer
-        has seen its topic deleted: it leaks the partition, and waits for that when it frees its threads (its issue 4362)."""
+        """Waits until the consumer has committed and left."""
         if not self.stopping:
             self.stopping = True
-            wait_until(lambda: self.closing and self.has_left(), 60, "the consumer leaves its group")
+            wait_until(lambda: not self.is_alive() and self.has_left(), 60, "the consumer leaves its group")
 
 
 def leads_alone(row):
