@@ -42,13 +42,15 @@ class Member:
             "bootstrap.servers": address, "group.id": "g", "auto.offset.reset": "earliest", "enable.auto.commit": False,
             "session.timeout.ms": 120000, "heartbeat.interval.ms": 200, "reconnect.backoff.max.ms": 200, "log_level": 0})
         self.consumer.subscribe(["t"])
-        self.seen, self.committed, self.stopping = [], set(), False
+        self.seen, self.committed, self.partitions, self.stopping = [], set(), [], False
         self.thread = threading.Thread(target=self.run, daemon=True)
         self.thread.start()
 
     def run(self):
         while not self.stopping:
             message = self.consumer.poll(0.1)
+            # The consumer takes one call at a time, and another thread would never get its turn between two polls.
+            self.partitions = sorted(p.partition for p in self.consumer.assignment())
             if message is None or message.error():
                 continue
             self.seen.append(message.value())
@@ -57,10 +59,6 @@ class Member:
                 self.committed.add(message.value())
             except confluent_kafka.KafkaException:
                 pass  # it will be seen again, by whoever has the partition
-
-    @property
-    def partitions(self):
-        return sorted(p.partition for p in self.consumer.assignment())
 
     def leave(self):
         self.stopping = True
