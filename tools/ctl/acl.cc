@@ -94,7 +94,7 @@ int PrintAcls(const Globals& globals, const Json::Value& response, const std::st
   std::set<std::string> warnings;
   for (const Json::Value& acl : response["acls"]) {
     if (acl.isMember("warning") && outcome != "deleted" && warnings.insert(acl["warning"].asString()).second)
-      std::cerr << "chronikctl: warning: " << Printable(acl["warning"].asString()) << "\n";
+      std::println(std::cerr, "chronikctl: warning: {}", Printable(acl["warning"].asString()));
   }
   if (globals.json()) {
     PrintJson(response);
@@ -108,7 +108,7 @@ int PrintAcls(const Globals& globals, const Json::Value& response, const std::st
   }
   table.Print();
   const auto count = response["acls"].size();
-  if (!outcome.empty()) std::cout << count << (count == 1 ? " ACL " : " ACLs ") << outcome << "\n";
+  if (!outcome.empty()) std::println(std::cout, "{}{}{}", count, count == 1 ? " ACL " : " ACLs ", outcome);
   return kOk;
 }
 

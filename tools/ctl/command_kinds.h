@@ -59,7 +59,8 @@ inline CLI::App* LocalCommand(CLI::App* parent, const std::string& name, const s
       throw Failure(kUsage, "this command reads local files, and takes no --broker or --profile");
     if (l.globals.empty_options.contains("--data-dir") && l.globals.configs.empty())
       throw Failure(kUsage, "--data-dir must not be empty, unless --config names the broker");
-    if (!l.globals.bootstrap.empty()) std::cerr << "chronikctl: this command reads local files, not --bootstrap\n";
+    if (!l.globals.bootstrap.empty())
+      std::println(std::cerr, "chronikctl: this command reads local files, not --bootstrap");
     return run(l);
   });
 }

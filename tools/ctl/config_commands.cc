@@ -46,11 +46,11 @@ void NoteOwnValues(const Globals& globals, const std::function<bool(const std::s
       const auto described = DescribeConfigs(cluster.At(node), ConfigOwner::kBroker, {name});
       for (const auto& config : described.at(name)) {
         if (ConfigOrigin(config.config_source) == "broker" && concerns(config.name))
-          std::cerr << "chronikctl: note: node " << name << " keeps its own "
-                    << Text(config.name + "=" + config.value.value_or("")) << "\n";
+          std::println(std::cerr, "chronikctl: note: node {} keeps its own {}", name,
+                       Text(config.name + "=" + config.value.value_or("")));
       }
     } catch (const Failure& failure) {
-      std::cerr << "chronikctl: note: the own configs of node " << name << " are unknown: " << failure.what() << "\n";
+      std::println(std::cerr, "chronikctl: note: the own configs of node {} are unknown: {}", name, failure.what());
     }
   }
 }

@@ -16,7 +16,7 @@ inline void NoteIfFiltered(const Globals& globals) {
   request.include_cluster_authorized_operations = true;
   const int32_t rights = Ask<protocol::DescribeClusterResponse>(globals, request).cluster_authorized_operations;
   if ((rights >> static_cast<int>(metadata::AclOperation::kClusterAction) & 1) == 0)
-    std::cerr << "chronikctl: note: this shows only what the ACLs let this client describe\n";
+    std::println(std::cerr, "chronikctl: note: this shows only what the ACLs let this client describe");
 }
 
 }  // namespace chronik::ctl

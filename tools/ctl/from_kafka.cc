@@ -83,7 +83,7 @@ int TranslateKafka(const Globals& globals, const FromKafkaOptions& options) {
   for (const from_kafka::Translation& node : nodes) {
     for (const std::string& line : node.Report()) {
       out["report"].append(line);
-      if (!globals.json()) std::cerr << line << '\n';
+      if (!globals.json()) std::println(std::cerr, "{}", line);
     }
     if (refused || options.out.empty() || node.toml.empty()) continue;
     const std::string folder = WriteNodeFolder(options.out, node);

@@ -135,7 +135,8 @@ int GroupResetOffsets(const Globals& globals, const GroupOptions& options) {
   }
   if (!globals.json()) table.Print();
   if (!globals.json() && reset.is_new && !reset.of_share_group)
-    std::cerr << "chronikctl: this is a new consumer group; for share consumers, use `queue create` instead\n";
+    std::println(std::cerr,
+                 "chronikctl: this is a new consumer group; for share consumers, use `queue create` instead");
   return PrintOutcome(globals, out,
                       options.execute ? "the offsets are committed" : "nothing was changed; --execute does it");
 }

@@ -188,8 +188,8 @@ Json::Value MissedRecords(Globals globals, const ListedGroup& group) {
 }
 
 void PrintGroup(const Json::Value& group, const std::map<TopicPartition, Json::Value>& owners) {
-  std::cout << "group " << Text(group["group"]) << ": " << Text(group["state"]) << ", " << Text(group["type"]) << ", "
-            << group["members"].size() << " members, lag " << Text(group["lag"]) << "\n";
+  std::println(std::cout, "group {}: {}, {}, {} members, lag {}", Text(group["group"]), Text(group["state"]),
+               Text(group["type"]), group["members"].size(), Text(group["lag"]));
   Table table({"TOPIC", "PARTITION", "COMMITTED", "HIGH-WATERMARK", "LAG", "CLIENT", "HOST", "AGE"});
   std::string remarks;
   if (group["state"] == "NotReady")

@@ -18,7 +18,9 @@ std::optional<std::string> LossIn(const std::string& refusal) {
   return std::nullopt;
 }
 
-void AnnounceLoss(const std::string& loss) { std::cerr << "accepting this loss: " << Text(Json::Value(loss)) << "\n"; }
+void AnnounceLoss(const std::string& loss) {
+  std::println(std::cerr, "accepting this loss: {}", Text(Json::Value(loss)));
+}
 
 AdminAnswer PostWithLoss(const Globals& globals, const std::string& target, Json::Value body, bool accept_loss,
                          const std::string& prefix) {

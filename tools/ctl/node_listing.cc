@@ -51,7 +51,7 @@ Json::Value ReadNodeListing(const Globals& globals, const NodeListing& listing) 
         AddRowsOfNode(cluster.At(broker), listing, rows, out);
       } catch (const Failure& failure) {
         if (failure.code != kNotReachable && failure.code != kNotFound) throw;
-        std::cerr << "chronikctl: node " << broker << " is left out: " << failure.what() << '\n';
+        std::println(std::cerr, "chronikctl: node {} is left out: {}", broker, failure.what());
         out["unreachable"].append(broker);
       }
     }
@@ -70,8 +70,8 @@ int PrintNodeListing(const Globals& globals, const NodeListing& listing) {
   const Json::Value out = ReadNodeListing(globals, listing);
   PrintOutcome(globals, out, TableOfListing(listing, out[listing.rows]));
   if (!globals.remote && !globals.json())
-    std::cerr << "chronikctl: these are of node " << Text(out["nodes"])
-              << " alone; a profile with the cluster's address asks all\n";
+    std::println(std::cerr, "chronikctl: these are of node {} alone; a profile with the cluster's address asks all",
+                 Text(out["nodes"]));
   return out["unreachable"].empty() ? kOk : kNotReachable;
 }
 

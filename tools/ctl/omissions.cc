@@ -28,8 +28,8 @@ int ReportOmissions(int code) {
   constexpr size_t kLinesMax = 10;
   const std::vector<Omission>& all = Omissions();
   for (size_t i = 0; i < std::min(all.size(), kLinesMax); ++i)
-    std::cerr << "chronikctl: " << Printable(all[i].second) << "\n";
-  if (all.size() > kLinesMax) std::cerr << "chronikctl: " << all.size() - kLinesMax << " more parts are left out\n";
+    std::println(std::cerr, "chronikctl: {}", Printable(all[i].second));
+  if (all.size() > kLinesMax) std::println(std::cerr, "chronikctl: {} more parts are left out", all.size() - kLinesMax);
   return code == kOk && !all.empty() ? all.front().first : code;
 }
 

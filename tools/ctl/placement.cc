@@ -31,7 +31,7 @@ class Results {
       row["topic"] = topic;
       row["partition"] = partition;
     } catch (const Failure& failure) {
-      std::cerr << "chronikctl: " << Text(failure.what()) << "\n";
+      std::println(std::cerr, "chronikctl: {}", Text(failure.what()));
       failed_ = true;
     }
   }

@@ -176,7 +176,8 @@ std::string LineProducer::SkippedText() const {
 
 void LineProducer::PrintCounts() const {
   const int64_t skipped = SkippedCount();
-  if (skipped > 0 && options_.skip_other_topics) std::cerr << skipped << " records of other topics are skipped\n";
+  if (skipped > 0 && options_.skip_other_topics)
+    std::println(std::cerr, "{} records of other topics are skipped", skipped);
   Json::Value out;
   out["delivered"] = Json::Int64{ledger_.delivered()};
   out["failed"] = Json::Int64{ledger_.failed()};

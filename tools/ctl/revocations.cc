@@ -32,7 +32,7 @@ void Revocations::Await(const Globals& globals) const {
                              std::chrono::seconds(0));
   const std::string notice = std::format("{}; the former rights end there within {} s", missed, left.count());
   if (left.count() > globals.timeout_s) throw Failure(kNotInTime, notice + " (security.max_metadata_age)");
-  std::cerr << "chronikctl: " << notice << "; waiting for that\n";
+  std::println(std::cerr, "chronikctl: {}; waiting for that", notice);
   std::this_thread::sleep_until(end_);
 }
 

@@ -62,7 +62,7 @@ int ShowStores(const Globals& globals, const StoreCommand& command) {
     }
     if (command.name.empty()) left = moving;
     if (!command.waiting.wait || (left == 0 && !starting)) return true;
-    if (std::exchange(told, left) != left) std::cerr << "replicas to move: " << left << "\n";
+    if (std::exchange(told, left) != left) std::println(std::cerr, "replicas to move: {}", left);
     return false;
   });
   PrintStores(globals, answer);

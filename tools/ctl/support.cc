@@ -89,7 +89,7 @@ int ConfigShow(const Globals& globals, bool with_defaults) {
     return kOk;
   }
   table.Print();
-  for (const Json::Value& warning : config["warnings"]) std::cout << "warning: " << Text(warning) << "\n";
+  for (const Json::Value& warning : config["warnings"]) std::println(std::cout, "warning: {}", Text(warning));
   return kOk;
 }
 

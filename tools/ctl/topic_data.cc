@@ -113,13 +113,13 @@ int TryDeleteRecords(const Globals& globals, const DeleteRecordsOptions& options
       one["new_log_start_offset"] =
           Json::Int64(options.execute ? DeleteAtLeader(globals, cluster, partition, offset) : offset);
     } catch (const Failure& failure) {
-      std::cerr << "chronikctl: " << failure.what() << "\n";
+      std::println(std::cerr, "chronikctl: {}", failure.what());
       code = failure.code;
     }
     table.Add({Text(one["partition"]), Text(one["log_start_offset"]), Text(one["new_log_start_offset"])});
   }
   PrintOutcome(globals, out, table);
-  if (!options.execute) std::cerr << "chronikctl: nothing was deleted; add --execute\n";
+  if (!options.execute) std::println(std::cerr, "chronikctl: nothing was deleted; add --execute");
   return code;
 }
 

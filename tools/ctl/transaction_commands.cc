@@ -115,7 +115,7 @@ int PrintTransaction(const Globals& globals, const Json::Value& transaction) {
     Json::Value rows;
     rows.append(transaction);
     TransactionTable(rows).Print();
-    std::cout << "\n";
+    std::println(std::cout);
   }
   return PrintOutcome(globals, transaction, table);
 }

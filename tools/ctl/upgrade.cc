@@ -11,18 +11,19 @@ namespace chronik::ctl {
 int UpgradeStatus(const Globals& globals) {
   const Json::Value status = GetAdmin(globals, "/v1/cluster/upgrade");
   if (globals.json()) return PrintOutcome(globals, status, "");
-  std::cout << "cluster version " << Text(status["cluster_version"]) << "\n";
+  std::println(std::cout, "cluster version {}", Text(status["cluster_version"]));
   if (status["cluster_version"] == status["newest_version"]) {
-    std::cout << "that is the newest version of this release\n";
+    std::println(std::cout, "that is the newest version of this release");
   } else if (status["blocked"].isNull()) {
-    std::cout << "every node supports version " << Text(status["newest_version"])
-              << "; after `chronikctl cluster upgrade finalize`, no node can go back\n";
+    std::println(std::cout,
+                 "every node supports version {}; after `chronikctl cluster upgrade finalize`, no node can go back",
+                 Text(status["newest_version"]));
   } else {
-    std::cout << Text(status["blocked"]) << "\n";
+    std::println(std::cout, "{}", Text(status["blocked"]));
   }
   Table table({"NODE", "SUPPORTS"});
   for (const Json::Value& node : status["nodes"]) table.Add({Text(node["id"]), Text(node["highest_version"])});
-  std::cout << "\n";
+  std::println(std::cout);
   table.Print();
   return kOk;
 }

@@ -35,8 +35,8 @@ std::string ReadPassword() {
   if (lines.size() == 1) {
     password = lines.front();
   } else {
-    std::cerr << "chronikctl: warning: " << subject << "has " << lines.size()
-              << " lines of text, and is taken as it is\n";
+    std::println(std::cerr, "chronikctl: warning: {}has {} lines of text, and is taken as it is", subject,
+                 lines.size());
   }
   return password;
 }

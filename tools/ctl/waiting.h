@@ -39,7 +39,7 @@ void AwaitNone(const Waiting& waiting, const std::string& what, Count count) {
   size_t left = 0;
   const bool done = WaitUntil(waiting, [&] {
     const size_t now = count();
-    if (now != 0 && now != left) std::cerr << what << ": " << now << "\n";
+    if (now != 0 && now != left) std::println(std::cerr, "{}: {}", what, now);
     left = now;
     return left == 0;
   });

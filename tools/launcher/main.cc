@@ -201,7 +201,7 @@ int main(int argc, char** argv) {
   try {
     return chronik::launcher::Run(argc, argv);
   } catch (const std::exception& error) {
-    std::cerr << "chronik-launch: error: " << error.what() << '\n';
+    std::println(std::cerr, "chronik-launch: error: {}", error.what());
     return EX_SOFTWARE;
   }
 }

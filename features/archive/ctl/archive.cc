@@ -171,7 +171,7 @@ void Export(const Globals& globals, restore::Catalog& catalog, const restore::Un
             const archive::Object& chunk) {
   const auto entries = catalog.ReadUnnamed(chunk);
   if (!entries.ok()) FailWith(entries.error());
-  if (!globals.json()) std::cout << chunk.key << ":\n";
+  if (!globals.json()) std::println(std::cout, "{}:", chunk.key);
   for (const log::Entry& entry : *entries) {
     Json::Value described = DescribeEntry(entry, true);
     described["chunk"] = chunk.key;
@@ -179,7 +179,8 @@ void Export(const Globals& globals, restore::Catalog& catalog, const restore::Un
       described["topic"] = of.topic;
       described["partition"] = of.partition.value;
     }
-    globals.json() ? PrintJsonLine(described) : void(std::cout << Printable(EntryLine(described), "\n") << "\n");
+    globals.json() ? PrintJsonLine(described)
+                   : void(std::println(std::cout, "{}", Printable(EntryLine(described), "\n")));
   }
 }
 
@@ -209,11 +210,11 @@ int ArchiveStatus(const Globals& globals, const ArchiveOptions& options) {
     NoteOmission(kNotReachable, "the status is partial, because a node or a shard does not answer");
   if (globals.json()) return PrintOutcome(globals, status, "");
   if (status["state"] == "off") return PrintOutcome(globals, status, "off: this broker has no snapshot sink");
-  std::cout << Text(status["state"])
-            << (status["complete"] == false ? "\npartial: a node or a shard does not answer\n\n" : "\n\n");
+  std::print(std::cout, "{}{}", Text(status["state"]),
+             status["complete"] == false ? "\npartial: a node or a shard does not answer\n\n" : "\n\n");
   PrintRows(status["nodes"], {"NODE", "LAG_SECONDS", "PENDING_BYTES", "ERROR"},
             {"id", "lag_seconds", "pending_bytes", "error"});
-  std::cout << "\nreplicas on this broker:\n";
+  std::println(std::cout, "\nreplicas on this broker:");
   PrintRows(partitions, {"TOPIC", "PARTITION", "START", "LOCAL_START", "ARCHIVED", "END", "CHUNKS", "BYTES"},
             {"topic", "partition", "log_start_offset", "local_start_offset", "archived_offset", "high_watermark",
              "chunks", "bytes"});
@@ -226,7 +227,7 @@ int ArchiveTakeOver(const Globals& globals) {
   constexpr std::chrono::seconds kPause{4};
   AdminAnswer answer = AskAdmin(globals, "POST", "/v1/archive/take-over");
   for (int attempt = 1; answer.status == 503 && attempt < kAttempts; ++attempt) {
-    if (attempt == 1) std::cerr << "chronikctl: waiting for the lease to become free\n";
+    if (attempt == 1) std::println(std::cerr, "chronikctl: waiting for the lease to become free");
     std::this_thread::sleep_for(kPause);
     answer = AskAdmin(globals, "POST", "/v1/archive/take-over");
   }
@@ -253,7 +254,7 @@ int ArchiveList(const Globals& globals, const ArchiveOptions& options) {
     for (ArchivedPartition& partition : ReadManifests(catalog, *ArchivedImage(catalog, options), options)) {
       // A running cluster publishes a partition's first manifest after its first chunk.
       if (!partition.manifest.ok() && partition.manifest.error().code == ErrorCode::kNotFound) {
-        std::cerr << "warning: " << partition.manifest.error().message << "\n";
+        std::println(std::cerr, "warning: {}", partition.manifest.error().message);
         partition.manifest = archive::Manifest{};
       }
       if (!partition.manifest.ok()) FailWith(partition.manifest.error());
@@ -264,7 +265,7 @@ int ArchiveList(const Globals& globals, const ArchiveOptions& options) {
   PrintRows(out["clusters"], {"CLUSTER", "OBJECTS", "BYTES", "LAST_WRITTEN"},
             {"id", "objects", "bytes", "last_written"});
   if (!of_one) return kOk;
-  std::cout << "\n";
+  std::println(std::cout);
   PrintRows(out["partitions"], {"TOPIC", "PARTITION", "START", "END", "CHUNKS", "BYTES", "NEWEST_RECORD"},
             {"topic", "partition", "start_offset", "end_offset", "chunks", "bytes", "newest_record"});
   return kOk;
@@ -330,7 +331,7 @@ int ArchiveVerify(const Globals& globals, const ArchiveOptions& options) {
       ++chunks;
       if (std::chrono::steady_clock::now() - reported < kVerifyProgressInterval) continue;
       reported = std::chrono::steady_clock::now();
-      std::cerr << (bytes >> 20) << " of " << (total_bytes >> 20) << " MiB read\n";
+      std::println(std::cerr, "{} of {} MiB read", bytes >> 20, total_bytes >> 20);
     }
   }
   out["cluster_id"] = image->cluster_id();

@@ -50,7 +50,7 @@ int ListDeleted(const Globals& globals) {
                (topic["incomplete"].empty() ? "" : "partition ") + Text(topic["incomplete"])});
   }
   table.Print();
-  for (const Json::Value& restore : all["restores"]) std::cout << RestoreLine(restore) << "\n";
+  for (const Json::Value& restore : all["restores"]) std::println(std::cout, "{}", RestoreLine(restore));
   return kOk;
 }
 
@@ -74,7 +74,7 @@ void AwaitRestore(const Globals& globals, const std::string& name, const Waiting
     if (state.empty() && TopicIdOf(globals, name) != id)
       throw Failure(kFailed, "topic " + name + " was deleted meanwhile");
     if (!state.empty() && std::chrono::steady_clock::now() - reported >= kProgressInterval) {
-      std::cerr << state << "\n";
+      std::println(std::cerr, "{}", state);
       reported = std::chrono::steady_clock::now();
     }
     return state.empty();
@@ -98,8 +98,8 @@ int RestoreDeleted(const Globals& globals, const DeletedTopicOptions& options) {
   out["topic"] = name;
   out["source"] = PostAdminJson(globals, "/v1/deleted-topics/restore", body);
   if (const Json::Value& incomplete = out["source"]["incomplete"]; !incomplete.empty())
-    std::cerr << "chronikctl: warning: the archive may lack the last records of partitions " << Text(incomplete)
-              << "\n";
+    std::println(std::cerr, "chronikctl: warning: the archive may lack the last records of partitions {}",
+                 Text(incomplete));
   if (options.waiting.wait) AwaitRestore(globals, name, options.waiting);
   out["restored"] = options.waiting.wait;
   const char* const state = options.waiting.wait ? " restored" : " is being restored; see `chronikctl topic deleted`";

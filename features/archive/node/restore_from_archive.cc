@@ -19,14 +19,14 @@ namespace {
 constexpr std::chrono::seconds kProgressInterval{5};
 
 void Print(const restore::RestoredPartition& partition) {
-  std::cout << partition.topic << '-' << partition.partition << ": starts at offset " << partition.start << ", ends at "
-            << partition.end;
-  if (partition.max_timestamp >= 0) std::cout << ", newest record " << FormatUtc(partition.max_timestamp);
+  std::print(std::cout, "{}-{}: starts at offset {}, ends at {}", partition.topic, partition.partition, partition.start,
+             partition.end);
+  if (partition.max_timestamp >= 0) std::print(std::cout, ", newest record {}", FormatUtc(partition.max_timestamp));
   if (partition.aborted_transactions > 0)
-    std::cout << "; open transactions aborted: " << partition.aborted_transactions;
-  if (partition.undone_transactions > 0) std::cout << "; commits undone: " << partition.undone_transactions;
-  if (partition.lowered_offsets > 0) std::cout << "; group offsets lowered: " << partition.lowered_offsets;
-  if (!partition.damage.empty()) std::cout << "; older records skipped: " << partition.damage;
+    std::print(std::cout, "; open transactions aborted: {}", partition.aborted_transactions);
+  if (partition.undone_transactions > 0) std::print(std::cout, "; commits undone: {}", partition.undone_transactions);
+  if (partition.lowered_offsets > 0) std::print(std::cout, "; group offsets lowered: {}", partition.lowered_offsets);
+  if (!partition.damage.empty()) std::print(std::cout, "; older records skipped: {}", partition.damage);
   std::cout << std::endl;
 }
 

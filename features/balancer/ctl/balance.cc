@@ -22,10 +22,10 @@ struct BalanceOptions {
 };
 
 void PrintState(const Json::Value& balance) {
-  std::cout << Text(balance["state"]) << "; " << Text(balance["moving"]) << " partitions are moving, "
-            << Text(balance["pinned"]) << " are pinned\n";
+  std::println(std::cout, "{}; {} partitions are moving, {} are pinned", Text(balance["state"]),
+               Text(balance["moving"]), Text(balance["pinned"]));
   for (const Json::Value& obstacle : balance["obstacles"])
-    std::cout << "  " << Text(obstacle["kind"]) << "  " << Text(obstacle["message"]) << "\n";
+    std::println(std::cout, "  {}  {}", Text(obstacle["kind"]), Text(obstacle["message"]));
 }
 
 void PrintMoves(const Json::Value& moves) {
@@ -34,7 +34,7 @@ void PrintMoves(const Json::Value& moves) {
   for (const Json::Value& move : moves)
     table.Add(
         {Text(move["topic"]), Text(move["partition"]), Text(move["from"]), Text(move["to"]), Text(move["cause"])});
-  std::cout << "\n";
+  std::println(std::cout);
   table.Print();
 }
 
@@ -54,7 +54,7 @@ int BalanceStatus(const Globals& globals, const BalanceOptions& options) {
       table.Add({Text(node["id"]), Text(node["state"]), Text(node["replicas"]), Text(node["preferred"]),
                  Text(node["leaders"]), Text(node["disk_percent"])});
     }
-    std::cout << "\n";
+    std::println(std::cout);
     table.Print();
     PrintMoves(balance["in_progress"]);
   }
@@ -65,7 +65,7 @@ int BalancePlan(const Globals& globals) {
   const Json::Value balance = GetAdmin(globals, "/v1/balance");
   if (globals.json()) return PrintOutcome(globals, balance, "");
   PrintState(balance);
-  if (balance["planned"].empty()) std::cout << "no move would begin now\n";
+  if (balance["planned"].empty()) std::println(std::cout, "no move would begin now");
   PrintMoves(balance["planned"]);
   return kOk;
 }
@@ -75,9 +75,8 @@ int BalanceExplain(const Globals& globals, const BalanceOptions& options) {
   const Json::Value placement =
       GetAdmin(globals, "/v1/partitions/" + Escape(options.topic) + "/" + partition + "/placement");
   if (globals.json()) return PrintOutcome(globals, placement, "");
-  std::cout << "replicas    " << Text(placement["replicas"]) << "\n"
-            << "last move   " << Text(placement["last_move"]) << "\n"
-            << "state       " << Text(placement["kind"]) << ": " << Text(placement["message"]) << "\n\n";
+  std::println(std::cout, "replicas    {}\nlast move   {}\nstate       {}: {}\n", Text(placement["replicas"]),
+               Text(placement["last_move"]), Text(placement["kind"]), Text(placement["message"]));
   Table table({"NODE", "RULE", "WHY"});
   for (const Json::Value& node : placement["nodes"])
     table.Add({Text(node["id"]), Text(node["kind"]), Text(node["message"])});

@@ -34,21 +34,21 @@ std::string SecondsOf(const Json::Value& milliseconds) {
 
 void PrintDatacenters(const Json::Value& status) {
   if (status["state"] == "off") {
-    std::cout << "the cluster does not span datacenters\n";
+    std::println(std::cout, "the cluster does not span datacenters");
     return;
   }
-  std::cout << Text(status["state"]) << "; replication is " << Text(status["replication_mode"]) << "; "
-            << Text(status["misplaced"]) << " partitions are misplaced, " << Text(status["led_away"])
-            << " are not led at home\n";
+  std::println(std::cout, "{}; replication is {}; {} partitions are misplaced, {} are not led at home",
+               Text(status["state"]), Text(status["replication_mode"]), Text(status["misplaced"]),
+               Text(status["led_away"]));
   for (const Json::Value& obstacle : status["obstacles"])
-    std::cout << "  " << Text(obstacle["kind"]) << "  " << Text(obstacle["message"]) << "\n";
+    std::println(std::cout, "  {}  {}", Text(obstacle["kind"]), Text(obstacle["message"]));
   Table table({"DATACENTER", "PRIMARY", "NODES", "CONNECTED", "GIVEN-UP", "LEADERS", "LAG", "SILENT"});
   for (const Json::Value& each : status["datacenters"]) {
     table.Add({Text(each["name"]), each["name"] == status["primary"] ? "yes" : "-", Text(each["nodes"]),
                Text(each["connected"]), Text(each["given_up"]), Text(each["leaders"]), SecondsOf(each["lag_ms"]),
                each["connected"].empty() ? SecondsOf(each["silent_ms"]) : "-"});
   }
-  std::cout << "\n";
+  std::println(std::cout);
   table.Print();
 }
 
@@ -61,7 +61,7 @@ bool AwaitSteady(const Globals& globals, const Waiting& waiting, Json::Value& st
     if (status["state"] == "steady" && status["led_away"].asUInt64() == 0) return true;
     const std::string progress = std::format("{}; partitions to move: {}, to lead at home: {}", Text(status["state"]),
                                              Text(status["misplaced"]), Text(status["led_away"]));
-    if (std::exchange(told, progress) != progress) std::cerr << progress << "\n";
+    if (std::exchange(told, progress) != progress) std::println(std::cerr, "{}", progress);
     return false;
   });
 }
@@ -92,7 +92,7 @@ int DatacenterFailover(const Globals& globals, const DatacenterOptions& options)
   const bool finished = WaitUntil(options.waiting, [&] {
     answer = PostWithLoss(globals, "/v1/datacenters/failover", {}, options.accept_loss);
     if (answer.body["error"] != "timed_out") return true;
-    std::cerr << Text(answer.body["message"]) << "\n";
+    std::println(std::cerr, "{}", Text(answer.body["message"]));
     return false;
   });
   if (!finished) throw Failure(kNotInTime, "the failover has not finished; repeat the command to continue it");

@@ -47,7 +47,7 @@ bool HasDiverged(const LinkSide& source, const LinkSide& here, const TopicPartit
 bool ExportTopic(const LinkSide& source, const LinkSide& here, const std::string& name, const Json::Value& topic) {
   bool complete = true;
   const auto complain = [&](const std::string& subject, const std::string& problem) {
-    std::cerr << "problem: " << Text(subject + ": " + problem) << "\n";
+    std::println(std::cerr, "problem: {}", Text(subject + ": " + problem));
     return complete = false;
   };
   if (!topic.isNull() && topic["phase"] != "promoted") return complain(name, "it is not promoted, so it has no cuts");
@@ -76,9 +76,9 @@ bool ExportTopic(const LinkSide& source, const LinkSide& here, const std::string
       complain(subject, failure.what());
     }
   }
-  std::cerr << Text(name) << ": " << records << " records\n";
+  std::println(std::cerr, "{}: {} records", Text(name), records);
   if (const std::string kept = name + ".left-behind"; source.cluster.HasTopic(kept))
-    std::cerr << "note: a failback has moved records to the source's topic '" << Text(kept) << "'\n";
+    std::println(std::cerr, "note: a failback has moved records to the source's topic '{}'", Text(kept));
   return complete;
 }
 
@@ -130,7 +130,7 @@ int ExportLink(const Globals& globals, const LinkSelection& selection) {
     std::erase_if(names, [&link](const std::string& name) { return LinkedTopic(link, name)["phase"] != "promoted"; });
   if (names.empty()) throw Failure(kNotFound, "link '" + selection.name + "' has no promoted topic");
   for (const Json::Value& name : link["deleted_topics"])
-    std::cerr << "note: topic '" << Text(name) << "' was deleted here with its cuts, and is not exported\n";
+    std::println(std::cerr, "note: topic '{}' was deleted here with its cuts, and is not exported", Text(name));
   Json::Value incomplete;
   for (const std::string& name : names) {
     if (!ExportTopic(source, here, name, LinkedTopic(link, name))) incomplete.append(name);

@@ -53,7 +53,7 @@ void PrintLinks(const Globals& globals, const Json::Value& answer) {
     for (const Json::Value& topic : link["topics"]) add(topic, Text(topic["name"]), "phase");
   }
   PrintOutcome(globals, answer, table);
-  if (!globals.json()) std::cout << facts << remarks;
+  if (!globals.json()) std::print(std::cout, "{}{}", facts, remarks);
 }
 
 bool IsKnownAndAtMost(const Json::Value& figure, int64_t limit) {
@@ -80,7 +80,7 @@ bool HasReadSource(const Json::Value& link, int64_t elapsed_ms) {
 void TellAwaited(size_t topics, std::string& told) {
   const std::string text = topics > 0 ? std::format("topics to wait for: {}", topics)
                                       : "waiting for the source's topics, configs and group offsets";
-  if (std::exchange(told, text) != text) std::cerr << text << "\n";
+  if (std::exchange(told, text) != text) std::println(std::cerr, "{}", text);
 }
 
 }  // namespace

@@ -139,13 +139,13 @@ class LinkVerifier {
 
  private:
   static void PrintGroups(const Json::Value& groups) {
-    std::cout << "group offsets: " << Text(groups["equal_offsets"]) << " equal, " << groups["differences"].size()
-              << " different\n";
+    std::println(std::cout, "group offsets: {} equal, {} different", Text(groups["equal_offsets"]),
+                 groups["differences"].size());
     for (const Json::Value& row : groups["differences"])
-      std::cout << "group '" << Text(row["group"]) << "', " << Text(row["topic"]) << "-" << Text(row["partition"])
-                << ": " << Text(row["source_offset"]) << " at the source, "
-                << (row["offset"].isNull() ? "none" : Text(row["offset"])) << " here\n";
-    if (!groups["moved"].empty()) std::cout << "moved groups, not compared: " << Text(groups["moved"]) << "\n";
+      std::println(std::cout, "group '{}', {}-{}: {} at the source, {} here", Text(row["group"]), Text(row["topic"]),
+                   Text(row["partition"]), Text(row["source_offset"]),
+                   row["offset"].isNull() ? "none" : Text(row["offset"]));
+    if (!groups["moved"].empty()) std::println(std::cout, "moved groups, not compared: {}", Text(groups["moved"]));
   }
 
   void VerifyPartition(const TopicPartition& partition, const Json::Value& topic, Json::Value& row) {

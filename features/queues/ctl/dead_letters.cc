@@ -62,8 +62,8 @@ bool NamesItsQueue(const OwnedRecord& record) {
 
 void PrintLetter(const Globals& globals, const DeadLetter& letter) {
   if (!globals.json()) {
-    std::cout << letter.place() << "\tdelivery " << letter.deliveries << "\t" << Printable(letter.reason) << "\t"
-              << Printable(letter.job.value.value_or("(no copy)")) << "\n";
+    std::println(std::cout, "{}\tdelivery {}\t{}\t{}", letter.place(), letter.deliveries, Printable(letter.reason),
+                 Printable(letter.job.value.value_or("(no copy)")));
     return;
   }
   Json::Value out;

@@ -99,6 +99,6 @@ void WarnOfRisks(const Globals& globals, const ConfigValues& configs, const std:
     WarnOfLetterTopic(globals, topic);
 }
 
-void WarnOperator(const std::string& text) { std::cerr << "chronikctl: warning: " << Printable(text) << "\n"; }
+void WarnOperator(const std::string& text) { std::println(std::cerr, "chronikctl: warning: {}", Printable(text)); }
 
 }  // namespace chronik::ctl

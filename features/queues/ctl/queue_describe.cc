@@ -31,7 +31,7 @@ Json::Value AskForHeld(Globals globals, const std::string& group) {
     if (failure.code == kNotReachable) {
       NoteOmission(kNotReachable, text);
     } else {
-      std::cerr << "chronikctl: " << Printable(text) << "\n";
+      std::println(std::cerr, "chronikctl: {}", Printable(text));
     }
     return {};
   }
@@ -66,7 +66,7 @@ int TryQueueDescribe(const Globals& globals, const std::string& id, const KafkaC
     members.Add({member.id, member.client_id, member.host, Text(row["partitions"])});
   }
   if (out["partitions"].empty())
-    std::cerr << "chronikctl: the queue has no topic on which this client has the operation 'describe'\n";
+    std::println(std::cerr, "chronikctl: the queue has no topic on which this client has the operation 'describe'");
 
   const Json::Value answer = AskForHeld(globals, id);
   out["held"] = answer["held"];
@@ -77,14 +77,14 @@ int TryQueueDescribe(const Globals& globals, const std::string& id, const KafkaC
     return kOk;
   }
   partitions.Print();
-  std::cout << "\n";
+  std::println(std::cout);
   members.Print();
   if (!out["held"].isNull()) {
-    std::cout << "\n";
+    std::println(std::cout);
     HeldTable(out["held"]).Print();
   }
   if (!out["blockers"].empty()) {
-    std::cout << "\n";
+    std::println(std::cout);
     BlockingKeysTable(out["blockers"]).Print();
   }
   return kOk;

@@ -59,8 +59,8 @@ int QueueList(const Globals& globals) {
     throw;
   } catch (const Failure& failure) {
     if (!globals.remote || failure.code != kFailed) throw;
-    std::cerr << "chronikctl: only the lag is shown, because the admin API refuses: " << Printable(failure.what())
-              << "\n";
+    std::println(std::cerr, "chronikctl: only the lag is shown, because the admin API refuses: {}",
+                 Printable(failure.what()));
   }
   return WithCurrentLeaders(globals, std::bind_front(TryListLags, globals));
 }

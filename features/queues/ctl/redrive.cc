@@ -161,13 +161,13 @@ void Redrive::Send(std::span<const DeadLetter> letters) {
 
 void Redrive::OnUnsendable(const DeadLetter& letter, const std::string& why) {
   if (options_.skip_unsendable) {
-    std::cerr << "chronikctl: skipping " << letter.place() << ": " << Printable(why) << "\n";
+    std::println(std::cerr, "chronikctl: skipping {}: {}", letter.place(), Printable(why));
     ++skipped_;
     return;
   }
   const std::string text = letter.place() + " cannot be sent back: " + why;
   if (options_.execute) throw Failure(kFailed, text + "; the next run starts there, and --skip-unsendable passes it");
-  std::cerr << "chronikctl: " << Printable(text) << "\n";
+  std::println(std::cerr, "chronikctl: {}", Printable(text));
   blocked_ = true;
 }
 

@@ -45,8 +45,8 @@ RedriveLock::~RedriveLock() {
       return Ask<protocol::LeaveGroupResponse>(at, request, kLeaveOneMemberVersion).error_code;
     });
   } catch (const std::exception& error) {
-    std::cerr << "chronikctl: the next redrive may be refused for " << session_s_ << " s: " << Printable(error.what())
-              << "\n";
+    std::println(std::cerr, "chronikctl: the next redrive may be refused for {} s: {}", session_s_,
+                 Printable(error.what()));
   }
 }
 

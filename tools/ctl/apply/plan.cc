@@ -216,7 +216,8 @@ void Plan::RecordOwners() {
   }
   if (globals_.json() || ownership_.claims().empty()) return;
   const std::string owned = " as the owner of " + Counted(ownership_.claims().size(), "object");
-  std::cout << Printable((options_.execute ? "recorded " : "--execute records ") + ownership_.name() + owned) << "\n";
+  std::println(std::cout, "{}",
+               Printable((options_.execute ? "recorded " : "--execute records ") + ownership_.name() + owned));
 }
 
 void Plan::RunSteps(Json::Value& done) {
@@ -264,7 +265,7 @@ int Plan::Finish() {
   out["drift"] = drift;
   for (const std::string& note : notes_) {
     out["notes"].append(note);
-    if (!globals_.json()) std::cout << "note: " << Printable(note) << "\n";
+    if (!globals_.json()) std::println(std::cout, "note: {}", Printable(note));
   }
   RunSteps(out["steps"]);
   for (const auto& [key, label] : ownership_.claims()) out["claims"].append(label);

@@ -79,32 +79,32 @@ Json::Value ReportOf(const recovery::Survey& survey, const recovery::Plan& plan,
 void PrintReport(const Json::Value& report) {
   constexpr Json::ArrayIndex kProblemsMax = 20;
   const Json::Value& problems = report["problems"];
-  if (!problems.empty()) std::cout << "Broken:\n";
+  if (!problems.empty()) std::println(std::cout, "Broken:");
   for (Json::ArrayIndex i = 0; i < problems.size() && i < kProblemsMax; ++i)
-    std::cout << "  " << Text(problems[i]) << "\n";
-  if (problems.size() > kProblemsMax) std::cout << "  and " << problems.size() - kProblemsMax << " more\n";
+    std::println(std::cout, "  {}", Text(problems[i]));
+  if (problems.size() > kProblemsMax) std::println(std::cout, "  and {} more", problems.size() - kProblemsMax);
   if (!report["copies"].empty()) {
     Table table({"TOPIC", "PARTITION", "NODE", "SOURCE", "STATE", "END"});
     for (const Json::Value& copy : report["copies"]) {
       table.Add({Text(copy["topic"]), Text(copy["partition"]), Text(copy["node"]), Text(copy["source"]),
                  Text(copy["state"]), Text(copy["end_offset"])});
     }
-    std::cout << "\n";
+    std::println(std::cout);
     table.Print();
   }
   for (const Json::Value& step : report["steps"]) {
-    std::cout << "\n# On node " << Text(step["node"]) << ": " << Text(step["purpose"])
-              << ".\n# Loss: " << (step["loss"].isNull() ? "none" : Text(step["loss"])) << ".\n";
-    for (const Json::Value& command : step["commands"]) std::cout << command.asString() << "\n";
+    std::println(std::cout, "\n# On node {}: {}.\n# Loss: {}.", Text(step["node"]), Text(step["purpose"]),
+                 step["loss"].isNull() ? "none" : Text(step["loss"]));
+    for (const Json::Value& command : step["commands"]) std::println(std::cout, "{}", command.asString());
   }
-  if (!report["notes"].empty()) std::cout << "\n";
-  for (const Json::Value& note : report["notes"]) std::cout << "# " << Text(note) << "\n";
+  if (!report["notes"].empty()) std::println(std::cout);
+  for (const Json::Value& note : report["notes"]) std::println(std::cout, "# {}", Text(note));
   if (report["healthy"].asBool()) {
-    std::cout << "Nothing is broken.\n";
+    std::println(std::cout, "Nothing is broken.");
   } else if (report["steps"].empty()) {
-    std::cout << "\n# There is no command to run here now. If this lasts, see docs/troubleshooting.md.\n";
+    std::println(std::cout, "\n# There is no command to run here now. If this lasts, see docs/troubleshooting.md.");
   } else {
-    std::cout << "\n# These commands were not run. After them, run `chronikctl recover` again.\n";
+    std::println(std::cout, "\n# These commands were not run. After them, run `chronikctl recover` again.");
   }
 }
 
@@ -120,7 +120,7 @@ Json::Value CarryOut(const Globals& globals, const std::set<int32_t>& lost) {
       const AdminAnswer answer = surveyor.Recover(copy, name);
       const bool succeeded = answer.status == 200;
       if (succeeded) recovered.append(name);
-      std::cerr << name << (succeeded ? " is recovered" : ": " + Text(answer.body["message"])) << "\n";
+      std::println(std::cerr, "{}{}", name, succeeded ? " is recovered" : ": " + Text(answer.body["message"]));
     }
     const bool is_unsettled = plan.steps.empty() && (survey.metadata || !survey.partitions.empty());
     return plan.certain.empty() && !is_unsettled;
