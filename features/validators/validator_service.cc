@@ -7,6 +7,7 @@
 
 #include "kernel/base/event.h"
 #include "kernel/base/invariant.h"
+#include "kernel/base/joined.h"
 #include "kernel/base/size_text.h"
 #include "kernel/controller/main/controller.h"
 #include "kernel/metadata/config_value.h"
@@ -144,8 +145,7 @@ Status ValidatorService::Check(const controller::TopicChange& change) {
   if (context_.stopping()) return controller::ShuttingDown();
   const auto found = instances_.find(after.name);
   if (found == instances_.end()) {
-    std::string names;
-    for (const auto& [name, instance] : instances_) names += (names.empty() ? "" : ", ") + name;
+    const std::string names = Joined(std::views::keys(instances_));
     return Error{ErrorCode::kInvalidConfig,
                  std::format("there is no validator '{}'; the [[validators]] of node {} are: {}", after.name,
                              context_.self().value, names.empty() ? "none" : names)};

@@ -10,6 +10,7 @@
 
 #include "kernel/admin/errors.h"
 #include "kernel/admin/json.h"
+#include "kernel/base/joined.h"
 #include "kernel/security/acl_filter.h"
 #include "kernel/security/acl_names.h"
 
@@ -115,9 +116,7 @@ void CommitAcls(const AccessParts& parts, metadata::ChangeAcls change, Responder
   const std::vector<Acl>& acls = change.add.empty() ? change.remove : change.add;
   Json::Value response = RenderAcls(parts.node, acls);
   if (acls.empty()) return reply({200, Text(response)});
-  std::string detail;
-  for (const Acl& acl : acls) detail += (detail.empty() ? "" : "; ") + security::Describe(acl);
-  reply.AuditAs(std::move(detail));
+  reply.AuditAs(Joined(acls, "; ", [](const Acl& acl) { return security::Describe(acl); }));
   const bool revokes = !change.remove.empty() || std::ranges::any_of(change.add, [](const Acl& acl) {
     return acl.grant.permission == metadata::AclPermission::kDeny;
   });

@@ -5,6 +5,7 @@
 #include <format>
 #include <utility>
 
+#include "kernel/base/joined.h"
 #include "kernel/base/mutation.h"
 
 namespace chronik::membership {
@@ -16,9 +17,7 @@ constexpr std::chrono::seconds kSoleFounderWait{3};
 }  // namespace
 
 std::string ListOf(const std::vector<NodeId>& nodes) {
-  std::string out;
-  for (const NodeId node : nodes) out += (out.empty() ? "" : ", ") + std::to_string(node.value);
-  return out.empty() ? "none" : out;
+  return nodes.empty() ? "none" : Joined(nodes, ", ", &NodeId::value);
 }
 
 Bootstrap::Bootstrap(Options options, Instant now) : options_(std::move(options)), started_(now) {}

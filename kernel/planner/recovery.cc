@@ -5,6 +5,7 @@
 #include <format>
 #include <iterator>
 
+#include "kernel/base/joined.h"
 #include "kernel/raft/floor.h"
 #include "kernel/raft/quorum.h"
 
@@ -12,9 +13,7 @@ namespace chronik::planner {
 namespace {
 
 std::string NodesOf(const std::vector<ReplicaId>& replicas) {
-  std::string out;
-  for (const ReplicaId replica : replicas) out += (out.empty() ? "" : ", ") + std::to_string(replica.node().value);
-  return out.empty() ? "none" : out;
+  return replicas.empty() ? "none" : Joined(replicas, ", ", [](ReplicaId replica) { return replica.node().value; });
 }
 
 // Logs are compared as in an election: a longer one of an older term has only uncommitted entries more.

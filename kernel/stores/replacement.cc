@@ -3,15 +3,14 @@
 
 #include <format>
 
+#include "kernel/base/joined.h"
 #include "kernel/base/mutation.h"
 
 namespace chronik::stores {
 
 std::string ListNames(const std::vector<std::string>& names) {
   constexpr size_t kListedMax = 20;
-  std::string text;
-  for (size_t i = 0; i < names.size() && i < kListedMax; ++i) text += (i == 0 ? "" : ", ") + names[i];
-  return names.size() > kListedMax ? std::format("{} and {} more", text, names.size() - kListedMax) : text;
+  return JoinedAtMost(names, kListedMax);
 }
 
 Replacement PlanReplacement(const ReplacedStore& store) {

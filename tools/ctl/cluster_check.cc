@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "kernel/base/ascii.h"
+#include "kernel/base/joined.h"
 #include "tools/ctl/admin_client.h"
 #include "tools/ctl/listener_probe.h"
 #include "tools/ctl/output.h"
@@ -58,8 +59,7 @@ Advertised ReadAdvertised(const Globals& globals) {
 
 void KeepChosenListeners(const std::vector<std::string>& chosen, std::map<std::string, AddressesByNode>& all) {
   if (chosen.empty()) return;
-  std::string names;
-  for (const auto& [name, addresses] : all) names += (names.empty() ? "" : ", ") + name;
+  const std::string names = Joined(std::views::keys(all));
   std::map<std::string, AddressesByNode> kept;
   for (const std::string& wanted : chosen) {
     const auto found =

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <format>
 
+#include "kernel/base/joined.h"
+
 namespace chronik::ctl {
 
 ReadProgress::ReadProgress(const std::map<int32_t, ReadRange>& ranges, Clock::time_point now) {
@@ -39,11 +41,7 @@ bool ReadProgress::AllStalledSince(Clock::time_point time) const {
       open_, [time](const auto& entry) { return entry.second.stalled.value_or(Clock::time_point::max()) <= time; });
 }
 
-std::string ReadProgress::UnfinishedText() const {
-  std::string text;
-  for (const auto& [partition, state] : open_) text += (text.empty() ? "" : ", ") + std::to_string(partition);
-  return text;
-}
+std::string ReadProgress::UnfinishedText() const { return Joined(std::views::keys(open_)); }
 
 std::string ReadProgress::StalledText() const {
   std::string text;

@@ -7,6 +7,8 @@
 #include <string>
 #include <thread>
 
+#include "kernel/base/joined.h"
+
 namespace chronik::ctl {
 
 void Revocations::Note(const Json::Value& response) {
@@ -19,8 +21,7 @@ void Revocations::Note(const Json::Value& response) {
 
 void Revocations::Await(const Globals& globals) const {
   if (unreached_.empty()) return;
-  std::string nodes;
-  for (const int64_t node : unreached_) nodes += (nodes.empty() ? "" : ", ") + std::to_string(node);
+  const std::string nodes = Joined(unreached_);
   const std::string missed =
       "the change is stored, but has not reached " + std::string(unreached_.size() == 1 ? "node " : "nodes ") + nodes;
   if (!ends_) {

@@ -136,10 +136,4 @@ std::string_view Unquoted(std::string_view value) {
   return quoted ? Trim(value.substr(1, value.size() - 2)) : value;
 }
 
-std::string Joined(const std::vector<std::string>& items, const char* separator) {
-  std::string out;
-  for (const std::string& item : items) out.append(out.empty() ? "" : separator).append(item);
-  return out;
-}
-
 }  // namespace chronik::from_kafka

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "kernel/base/joined.h"
 #include "kernel/base/printable.h"
 #include "tools/from_kafka/translation.h"
 
@@ -46,7 +47,6 @@ class KafkaSettings {
 
 // The items of a list, trimmed, without empty ones.
 std::vector<std::string> Items(std::string_view list, char separator = ',');
-std::string Joined(const std::vector<std::string>& items, const char* separator);
 // Compose's list syntax and `docker run --env-file` leave the quotes in a variable's value.
 std::string_view Unquoted(std::string_view value);
 inline std::string Quoted(std::string_view text) { return "'" + Printable(text) + "'"; }

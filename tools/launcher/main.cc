@@ -116,7 +116,7 @@ int Format(const Options& options, const from_kafka::Inputs& inputs) {
     return Refuse(found.front().subject + ": " + found.front().text);
   const std::string path = directories.front() + from_kafka::kStorageFormatFile;
   ::umask(S_IRWXG | S_IRWXO);
-  const bool saved = Save(path, from_kafka::Joined(from_kafka::ArgumentsOf(*format), "\n"));
+  const bool saved = Save(path, chronik::Joined(from_kafka::ArgumentsOf(*format), "\n"));
   return saved ? 0 : Refuse("cannot write " + Printable(path));
 }
 

@@ -16,6 +16,7 @@
 #include "kernel/archive/purged_topic.h"
 #include "kernel/archive/receipt.h"
 #include "kernel/archive/sweep.h"
+#include "kernel/base/joined.h"
 #include "kernel/metadata/config_value.h"
 #include "kernel/metadata/snapshot.h"
 #include "kernel/metadata/topic_restore.h"
@@ -99,8 +100,7 @@ Result<Bytes> Catalog::ReadNewest(const std::string& prefix, archive::ParsedKey:
 Result<metadata::ImagePtr> Catalog::ReadImage(const std::string& cluster_id) {
   const std::vector<ArchivedCluster> clusters = Clusters();
   if (clusters.empty()) return Error{ErrorCode::kNotFound, "the snapshot sink holds no archive"};
-  std::string ids;
-  for (const ArchivedCluster& cluster : clusters) ids += (ids.empty() ? "" : ", ") + cluster.id;
+  const std::string ids = Joined(clusters, ", ", &ArchivedCluster::id);
   if (cluster_id.empty() && clusters.size() > 1)
     return Error{ErrorCode::kInvalidArgument, "the snapshot sink holds several clusters: " + ids};
   const std::string id = cluster_id.empty() ? clusters.front().id : cluster_id;

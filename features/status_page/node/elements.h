@@ -9,6 +9,7 @@
 
 #include "features/status_page/node/html.h"
 #include "kernel/base/ids.h"
+#include "kernel/base/joined.h"
 
 namespace chronik::admin {
 
@@ -18,11 +19,7 @@ inline Html Judged(bool good, const Html& text) {
 inline Html Problems(size_t count) { return count == 0 ? Html(count) : Judged(false, count); }
 inline Html TopicLink(const std::string& topic) { return Html::Link("topics/" + topic, topic); }
 
-inline std::string ListOf(const std::vector<NodeId>& nodes) {
-  std::string text;
-  for (const NodeId node : nodes) text += (text.empty() ? "" : ", ") + std::to_string(node.value);
-  return text;
-}
+inline std::string ListOf(const std::vector<NodeId>& nodes) { return Joined(nodes, ", ", &NodeId::value); }
 
 // A titled table with the rows `row(item)` of the first `limit` items.
 template <class Items, class Row>

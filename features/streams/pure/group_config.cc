@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "kernel/base/joined.h"
 #include "kernel/metadata/config_value.h"
 
 namespace chronik::streams {
@@ -62,8 +63,7 @@ GroupSettings SettingsOf(const metadata::MetadataImage& image, std::string_view 
 GroupConfigKeys::GroupConfigKeys(const Options& settings) {
   using enum ConfigType;
   using enum ConfigUse;
-  std::string& tags = defaults_.emplace_back();
-  for (const std::string& tag : settings.rack_tags) tags += (tags.empty() ? "" : ",") + tag;
+  const std::string& tags = defaults_.emplace_back(Joined(settings.rack_tags, ","));
   const auto number = [this](int64_t value) -> std::string_view {
     return defaults_.emplace_back(std::to_string(value));
   };

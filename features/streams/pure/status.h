@@ -4,11 +4,11 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <format>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "kernel/base/joined.h"
 #include "kernel/protocol/generated/streams_group_heartbeat.h"
 
 namespace chronik::streams {
@@ -33,9 +33,7 @@ inline GroupStatus MakeStatus(StatusCode code, std::string detail) {
 // Lists the first few items, so that a detail stays short.
 inline std::string Summary(const std::vector<std::string>& items) {
   constexpr size_t kShown = 3;
-  std::string text;
-  for (size_t i = 0; i < items.size() && i < kShown; ++i) text += (i == 0 ? "" : ", ") + items[i];
-  return items.size() <= kShown ? text : std::format("{} and {} more", text, items.size() - kShown);
+  return JoinedAtMost(items, kShown);
 }
 
 }  // namespace chronik::streams

@@ -9,6 +9,7 @@
 #include <format>
 
 #include "kernel/base/ascii.h"
+#include "kernel/base/joined.h"
 #include "kernel/config/nearest.h"
 #include "kernel/config/node_value.h"
 #include "kernel/config/text.h"
@@ -173,9 +174,7 @@ std::string TomlLine(const std::string& key, const std::string& value) {
 }
 
 std::string TomlLine(const std::string& key, const std::vector<std::string>& values) {
-  std::string list;
-  for (const std::string& value : values) list += (list.empty() ? "" : ", ") + TomlString(value);
-  return std::format("{} = [{}]\n", key, list);
+  return std::format("{} = [{}]\n", key, Joined(values, ", ", TomlString));
 }
 
 }  // namespace chronik::ctl

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "kernel/base/joined.h"
+
 namespace chronik::ctl {
 
 bool Faults::Collect(const std::function<void()>& check) {
@@ -20,9 +22,7 @@ bool Faults::Collect(const std::function<void()>& check) {
 
 void Faults::ThrowIfAny() const {
   if (messages_.empty()) return;
-  std::string text;
-  for (const std::string& message : messages_) text += (text.empty() ? "" : "\n") + message;
-  throw Failure(code_, text);
+  throw Failure(code_, Joined(messages_, "\n"));
 }
 
 }  // namespace chronik::ctl

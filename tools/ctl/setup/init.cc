@@ -9,6 +9,7 @@
 #include <memory>
 
 #include "kernel/base/ascii.h"
+#include "kernel/base/joined.h"
 #include "kernel/base/printable.h"
 #include "kernel/base/shell_word.h"
 #include "kernel/config/node_value.h"
@@ -107,8 +108,7 @@ std::vector<PrivateFile> ProfileFiles(const std::filesystem::path& path, const s
   // librdkafka reads the rest of the line as it is, and has no escapes.
   if (authority.string().find_first_of("\r\n") != std::string::npos)
     throw Failure(kUsage, "a profile cannot name a path with a line end: " + Printable(authority.string()));
-  std::string servers;
-  for (const config::Peer& node : nodes) servers += (servers.empty() ? "" : ",") + node.address.ToString();
+  const std::string servers = Joined(nodes, ",", [](const config::Peer& node) { return node.address.ToString(); });
   std::string text = "bootstrap.servers=" + servers + "\nsecurity.protocol=SASL_SSL\n";
   text += "ssl.ca.location=" + authority.string() + "\nsasl.mechanism=SCRAM-SHA-512\n";
   text += "sasl.username=" + user + "\nsasl.password=" + password + "\n";
