@@ -8,6 +8,7 @@ chronik_library(metrics_prometheus_http
   PUBLIC chronik_sdk OpenSSL::SSL OpenSSL::Crypto Threads::Threads
   PRIVATE Boost::boost)
 target_compile_definitions(metrics_prometheus_http PRIVATE BOOST_BEAST_SEPARATE_COMPILATION)
+target_compile_options(metrics_prometheus_http PRIVATE -Wno-deprecated-declarations)  # Beast 1.81 uses std::aligned_storage
 set_target_properties(metrics_prometheus_http PROPERTIES CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 chronik_plugin(metrics_prometheus

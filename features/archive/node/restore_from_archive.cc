@@ -19,8 +19,8 @@ namespace {
 constexpr std::chrono::seconds kProgressInterval{5};
 
 void Print(const restore::RestoredPartition& partition) {
-  std::print(std::cout, "{}-{}: starts at offset {}, ends at {}", partition.topic, partition.partition, partition.start,
-             partition.end);
+  std::print(std::cout, "{}-{}: starts at offset {}, ends at {}", partition.topic, partition.partition.value,
+             partition.start.value, partition.end.value);
   if (partition.max_timestamp >= 0) std::print(std::cout, ", newest record {}", FormatUtc(partition.max_timestamp));
   if (partition.aborted_transactions > 0)
     std::print(std::cout, "; open transactions aborted: {}", partition.aborted_transactions);
