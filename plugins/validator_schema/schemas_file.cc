@@ -23,7 +23,7 @@ NamedSchemas ParseSchemasFile(const std::string& text) {
       }
       schemas[entry.key()] = Compile(StringMember(entry.value(), "schemaType"), GatherTexts(entry.value(), describe));
     } catch (const BadSchema& error) {
-      throw BadSchema(std::format("schema '{}': {}", entry.key(), error.what()));
+      throw BadSchema(std::format("schema '{}': {}", std::string_view(entry.key()), error.what()));
     }
   }
   return schemas;
