@@ -124,8 +124,8 @@ struct AwsServices {
 
   // Throws Error(CHR_E_IO) that starts with `service` and quotes nothing, because the body holds secrets.
   AwsCredentials Parse(const std::string& service, const std::string& body) const {
-    const AwsKeys keys{field(body, "AccessKeyId"), field(body, "SecretAccessKey"),
-                       field(body, "SessionToken") + field(body, "Token")};
+    AwsKeys keys{field(body, "AccessKeyId"), field(body, "SecretAccessKey"), field(body, "SessionToken")};
+    if (keys.session_token.empty()) keys.session_token = field(body, "Token");  // the name outside of STS
     if (keys.access_key.empty() || keys.secret_key.empty())
       throw Error(CHR_E_IO, service + ": the response is cut off or lacks AccessKeyId or SecretAccessKey");
     const std::string expiration = field(body, "Expiration");
