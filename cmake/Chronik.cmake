@@ -114,9 +114,6 @@ if(CHRONIK_TESTS)
   include(GoogleTest)
 endif()
 
-# The part of std::format that the precompiled headers leave out.
-add_library(chronik_format STATIC ${PROJECT_SOURCE_DIR}/cmake/precompiled_format.cc)
-
 include(Features)
 include(Mutants)
 include(Optimization)
@@ -151,6 +148,11 @@ function(_chronik_root target)
     target_link_libraries(${target} PRIVATE chronik_sanitizer_options)
   endif()
 endfunction()
+
+# The part of std::format that the precompiled headers leave out.
+add_library(chronik_format STATIC ${PROJECT_SOURCE_DIR}/cmake/precompiled_format.cc)
+_chronik_root(chronik_format ALONE)
+target_link_libraries(chronik_format PRIVATE chronik_interfaces)  # clang-tidy reads the headers of cmake/ with these flags
 
 # chronik_library(name SOURCES a.cc ... [PUBLIC libs that its headers need] [PRIVATE libs that its .cc need])
 function(chronik_library name)

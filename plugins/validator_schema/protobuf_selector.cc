@@ -40,8 +40,9 @@ void AddNested(const pb::Descriptor& parent, int64_t index, MessageTypes& types)
 
 // Confluent's serializers look through a file that only imports another one publicly.
 const pb::FileDescriptor& FileWithTypes(const pb::FileDescriptor& file) {
-  const bool wraps = file.message_type_count() == 0 && file.public_dependency_count() == 1;
-  return wraps ? FileWithTypes(*file.public_dependency(0)) : file;
+  const pb::FileDescriptor* found = &file;
+  while (found->message_type_count() == 0 && found->public_dependency_count() == 1) found = found->public_dependency(0);
+  return *found;
 }
 
 }  // namespace
