@@ -5,6 +5,8 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <cstdlib>
 #include <filesystem>
 #include <format>
@@ -17,6 +19,12 @@ namespace chronik_log_wal {
 namespace {
 
 constexpr unsigned kUniqueMountId = 0x4000;  // STATX_MNT_ID_UNIQUE, since Linux 6.8
+
+// The field stx_mnt_id, which the headers that the packages are built with do not name.
+uint64_t MountId(const struct statx& file) {
+  constexpr size_t kOffset = 0x90;
+  return std::bit_cast<std::array<uint64_t, sizeof file / sizeof(uint64_t)>>(file)[kOffset / sizeof(uint64_t)];
+}
 
 uint64_t BootId() {
   std::string uuid;
@@ -45,7 +53,7 @@ uint64_t CacheIdOf(const std::string& directory) {
   struct statx file{};
   if (::statx(AT_FDCWD, directory.c_str(), 0, STATX_INO | kUniqueMountId, &file) != 0) return 0;
   uint64_t mount = SuperblockId(file);
-  if (mount == 0 && (file.stx_mask & kUniqueMountId) != 0) mount = file.stx_mnt_id;
+  if (mount == 0 && (file.stx_mask & kUniqueMountId) != 0) mount = MountId(file);
   const uint64_t boot = BootId();
   if (boot == 0 || mount == 0) return 0;
   // A copy of the directory has another inode, and may have been taken in the middle of any write.
