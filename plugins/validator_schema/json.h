@@ -16,7 +16,7 @@ using Json = json::value;
 
 // Avro's parser for Java allows comments, and registries keep them.
 inline Json ParseJson(std::string_view text) {
-  json::error_code error;
+  boost::system::error_code error;
   Json value = json::parse(text, error, {}, {.max_depth = 2 * kNestingMax, .allow_comments = true});
   if (error) throw BadSchema("invalid JSON: " + error.message());
   return value;
@@ -57,7 +57,7 @@ inline long double NumberOf(const Json& value, std::string_view what = "a value"
 }
 
 inline size_t CountOf(const Json& value, std::string_view what) {
-  json::error_code error;
+  boost::system::error_code error;
   const auto count = value.to_number<size_t>(error);
   if (error) throw BadSchema(std::string(what) + " is not a natural number");
   return count;

@@ -77,7 +77,7 @@ const Json& JsonDocuments::TargetOf(const Json& schema, std::string_view keyword
   const std::string reference = StringMember(schema, keyword);
   const std::string fragment = FragmentOf(reference);
   if (const Json* document = FindDocument(*ScopeOf(schema).base, reference)) {
-    json::error_code error;
+    boost::system::error_code error;
     if (const Json* target = document->find_pointer(fragment, error)) return *target;
     const auto anchor = by_uri_.find(*ScopeOf(*document).base + "#" + fragment);
     if (anchor != by_uri_.end()) return *anchor->second;

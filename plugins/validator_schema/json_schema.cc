@@ -121,7 +121,7 @@ class JsonSchema final : public Schema {
   void Check(std::string_view /*selector*/, std::string_view payload, Walk& walk) const override {
     std::array<unsigned char, 8192> buffer;  // spares small records the heap
     json::monotonic_resource memory(buffer.data(), buffer.size());
-    json::error_code error;
+    boost::system::error_code error;
     Json value = json::parse(payload, error, &memory, {.max_depth = kNestingMax});
     if (error && payload.find("\\u") != std::string_view::npos)
       value = json::parse(WithoutLoneSurrogates(payload, walk), error, &memory, {.max_depth = kNestingMax});

@@ -49,7 +49,7 @@ Response RegistryConnection::Get(const std::string& url) {
   const CURLcode code = curl_easy_perform(transfer_.get());
   if (code == CURLE_WRITE_ERROR) throw std::runtime_error("a response is too large");
   if (code != CURLE_OK) throw std::runtime_error(transfer_.Explain(code));
-  json::error_code error;
+  boost::system::error_code error;
   return {transfer_.status(), json::parse(body_, error)};
 }
 

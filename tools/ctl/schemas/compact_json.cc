@@ -5,7 +5,7 @@
 namespace chronik::ctl {
 
 std::string CompactJson(std::string_view payload, const schemas::Walk& walk) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   boost::json::parse(payload, error, {}, {.max_depth = schemas::kNestingMax});
   if (error) walk.Fail("is not JSON: " + error.message());
   std::string compact;
