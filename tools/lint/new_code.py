@@ -23,7 +23,7 @@ import unlinted
 from clang_tidy import PROGRAM, ClangTidy, is_test
 
 RELEASE = "e8fb092"
-BASELINE = "1e426f15"
+BASELINE = "349daf52"
 SHELL_SHEBANG = re.compile(rb"#!.*\b(ba)?sh\b")
 
 Command = list[str]
