@@ -104,7 +104,8 @@ class Files(SecurityTest):
         with SecureNode() as node:
             store = self.files / "trust.p12"
             openssl("pkcs12", "-export", "-nokeys", "-in", node.authority.cert, "-passout", "pass:changeit", "-out", store)
-            wide = chronikctl("--data-dir", node.data_dir, "user", "create", "wide", "--password-stdin", data=PASSWORD.encode("utf-16"))
+            wide = chronikctl("--data-dir", node.data_dir, "user", "create", "wide", "--password-stdin",
+                              data=PASSWORD.encode("utf-16"))
             self.assertEqual((wide.returncode, b"save it as UTF-8" in wide.stderr), (2, True))
             for user, form in SECRET_FORMS.items():
                 made = chronikctl("--data-dir", node.data_dir, "user", "create", user, "--password-stdin", data=form(PASSWORD))
@@ -136,7 +137,8 @@ class Files(SecurityTest):
     def test_the_check_names_each_file_that_stops_the_start(self):
         locked = self.saved_as(KEY_FORMS["encrypted key"]) | {"tls_key_password_file": ""}
         absent, short, nodes = self.files / "absent", self.write("short", "abc\ndef\n"), {"tls": "required"}
-        keyless, damaged = self.files / "keyless.p12", self.write("damaged", self.authority.cert.read_text().replace("\nMI", "\n!!"))
+        keyless, damaged = self.files / "keyless.p12", self.write("damaged", self.authority.cert.read_text().replace("\nMI",
+                                                                                                                     "\n!!"))
         openssl("pkcs12", "-export", "-nokeys", "-in", self.authority.cert, "-passout", "pass:planted", "-out", keyless)
         unlocked = locked | {"tls_key_password_file": self.write("right", "planted\n")}
         wide = self.files / "wide"
