@@ -108,6 +108,8 @@ def main() -> None:
     programs = sorted(filter(is_elf, (tree / "bin").iterdir()))
     plugins = sorted(tree.glob("lib/chronik/plugins/*.so"))
     libraries = libraries_of(programs + plugins, f"{options.conda}/lib")
+    if searching := [plugin.name for plugin in plugins if output("patchelf", "--print-rpath", plugin).strip()]:
+        sys.exit(f"these plugins would look for libraries in the builder's folders: {' '.join(searching)}")
     list_licenses(conda_packages(libraries, options.conda.resolve()), tree / LICENSES)
 
     (tree / RUNTIME).mkdir()

@@ -97,7 +97,10 @@ enter_conda_environment() { # reason
   create_conda_environment build
   unset CONDA_PREFIX PKG_CONFIG_PATH CPPFLAGS CPATH LIBRARY_PATH
   export PATH=$prefix/bin:$PATH CC=$prefix/bin/clang CXX=$prefix/bin/clang++
-  export CFLAGS="-isystem $prefix/include" CXXFLAGS="-isystem $prefix/include" LDFLAGS=-L$prefix/lib
+  export CFLAGS="-isystem $prefix/include" CXXFLAGS="-isystem $prefix/include"
+  # The configuration of conda's clang would give the plugins a search path. The packages of debug symbols need the build id.
+  LDFLAGS="--no-default-config --sysroot=$prefix/$(uname -m)-conda-linux-gnu/sysroot"
+  export LDFLAGS+=" -L$prefix/lib -Wl,-rpath-link,$prefix/lib,--build-id"
   export CMAKE_PREFIX_PATH=$prefix PKG_CONFIG_LIBDIR=$prefix/lib/pkgconfig:$prefix/share/pkgconfig
   CONDA_ENVIRONMENT=$prefix
 }

@@ -33,8 +33,9 @@ NOBODY = 65534
 MICROMAMBA = """#!/bin/sh
 echo "$@" >>"$HOME/micromamba.log"
 [ ! -e "$HOME/offline" ] || { echo "no network"; exit 1; }
-mkdir -p "$4/bin"
-printf '#!/bin/sh\\nexec cc -DCOMPILER=30 "$@"\\n' >"$4/bin/clang"
+mkdir -p "$4/bin" "$4/$(uname -m)-conda-linux-gnu"
+ln -s / "$4/$(uname -m)-conda-linux-gnu/sysroot"
+printf '#!/bin/bash\\nexec cc -DCOMPILER=30 "${@/#--no-default-config/-pipe}"\\n' >"$4/bin/clang"
 chmod +x "$4/bin/clang"
 """
 

@@ -137,8 +137,8 @@ class Files(SecurityTest):
     def test_the_check_names_each_file_that_stops_the_start(self):
         locked = self.saved_as(KEY_FORMS["encrypted key"]) | {"tls_key_password_file": ""}
         absent, short, nodes = self.files / "absent", self.write("short", "abc\ndef\n"), {"tls": "required"}
-        keyless, damaged = self.files / "keyless.p12", self.write("damaged", self.authority.cert.read_text().replace("\nMI",
-                                                                                                                     "\n!!"))
+        keyless = self.files / "keyless.p12"
+        damaged = self.write("damaged", self.authority.cert.read_text().replace("\nMI", "\n!!"))
         openssl("pkcs12", "-export", "-nokeys", "-in", self.authority.cert, "-passout", "pass:planted", "-out", keyless)
         unlocked = locked | {"tls_key_password_file": self.write("right", "planted\n")}
         wide = self.files / "wide"
