@@ -166,7 +166,7 @@ class Portable(unittest.TestCase):
 
     def test_the_fixture_of_the_wheel_passes_the_manuals_test_in_a_new_venv(self):
         venv = self.work / "a venv"
-        run(sys.executable, "-m", "venv", venv)
+        run(pathlib.Path(sys.executable).resolve(), "-m", "venv", venv)  # a link may lead through the private home of root
         run(venv / "bin/pip", "install", "pytest", "confluent-kafka", *PACKAGES.glob("*.whl"))
         page = (SOURCE / "docs/application-tests.md").read_text().partition("## pytest")[2].partition("\n## ")[0]
         (self.work / "topics.toml").write_text('[[topics]]\nname = "orders"\npartitions = 3\n')
