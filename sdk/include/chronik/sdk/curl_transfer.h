@@ -76,7 +76,7 @@ class CurlTransfer {
     curl_easy_getinfo(get(), CURLINFO_RESPONSE_CODE, &status);
     return status;
   }
-  // Of the final response, with names in lower case. Of a repeated header, the last value counts.
+  // The headers of the final response, with names in lower case. A repeated header has its last value.
   std::map<std::string, std::string> ResponseHeaders() const {
     constexpr int kHeadersMax = 256;  // libcurl walks all headers for each one
     std::map<std::string, std::string> headers;
