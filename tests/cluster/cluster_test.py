@@ -5,6 +5,7 @@ node, loses nothing that was acked and doubles nothing when leaders die, and tak
 Method: real processes on loopback, kill -9, librdkafka with idempotence, kcat.
 """
 
+import os
 import subprocess
 import time
 import unittest
@@ -171,7 +172,8 @@ class Startup(unittest.TestCase):
         for node in empty:
             node.launch()
         for node in empty:
-            node.await_log("which may hold the cluster's data")
+            self.assertEqual(node.process.wait(60), os.EX_TEMPFAIL, node.log)
+            self.assertIn("which may hold the cluster's data", node.log)
             self.assertNotIn("founding a cluster", node.log)
 
     def test_two_nodes_are_enough_to_begin_with_after_a_grace_period(self):
