@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/client/properties.h"
 
+#include <unistr.h>
+
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <iomanip>
 #include <sstream>
+#include <utility>
 
 #include "kernel/base/ascii.h"
+#include "kernel/base/utf8.h"
 
 namespace chronik::client {
 namespace {
@@ -16,9 +21,19 @@ std::istringstream PropertyLines(std::string text) {
   return std::istringstream(text);
 }
 
+// Half of a surrogate pair becomes '?', as in Java.
+void AppendUtf8(ucs4_t code, std::string& out) {
+  std::array<uint8_t, 4> bytes{'?'};
+  out.append(bytes.begin(), bytes.begin() + std::max(u8_uctomb(bytes.data(), code, bytes.size()), 1));
+}
+
+// Java reads properties as ISO-8859-1, and librdkafka's users write UTF-8. The line is returned as UTF-8.
 bool NextPropertyLine(std::istream& in, std::string& line, int& number) {
   if (!std::getline(in, line)) return false;
   if (line.ends_with('\r')) line.pop_back();
+  if (!IsUtf8(line)) {
+    for (const char byte : std::exchange(line, {})) AppendUtf8(static_cast<uint8_t>(byte), line);
+  }
   ++number;
   return true;
 }
@@ -42,9 +57,7 @@ size_t AppendUnicodeEscape(std::string_view text, std::string& out) {
   const unsigned low = LeadingCodeUnit(text.substr(kUnicodeEscapeSize));
   const bool pair = (code & 0xFC00) == 0xD800 && (low & 0xFC00) == 0xDC00;
   if (pair) code = 0x10000 + ((code & 0x3FF) << 10) + (low & 0x3FF);
-  int following = int{code >= 0x80} + int{code >= 0x800} + int{pair};
-  out += static_cast<char>(following == 0 ? code : (0xFF80U >> following) | (code >> (6 * following)));
-  while (following-- > 0) out += static_cast<char>(0x80 | ((code >> (6 * following)) & 0x3F));
+  AppendUtf8(code, out);
   return pair ? 2 * kUnicodeEscapeSize : kUnicodeEscapeSize;
 }
 
