@@ -3,6 +3,7 @@
 
 import os
 import pty
+import re
 import subprocess
 import unittest
 
@@ -89,6 +90,20 @@ class OneNode(CtlTest):
                 result = subprocess.run([CTL, "--bootstrap", address, "cluster", "health"], cwd=self.node.root, env=ENVIRONMENT,
                                         capture_output=True, check=False)
                 self.assertEqual(result.returncode, code, result.stderr)
+
+    def test_without_options_topics_go_to_the_broker_of_the_working_directory(self):
+        with Chronikd() as node:
+            (node.root / "chronik-data").symlink_to("data")
+            subprocess.run([CTL, "topic", "create", "here"], cwd=node.root, env=ENVIRONMENT, check=True)
+            self.assertIn("here", ctl("--data-dir", node.data_dir, "topic", "list").out)
+
+    def test_columns_line_up_for_any_script(self):
+        with Chronikd() as node:
+            for user in ("jörg", "名前", "karl"):
+                self.ok("--data-dir", node.data_dir, "quota", "set", "--user", user, "producer_byte_rate=1000000")
+            rows = ctl("--data-dir", node.data_dir, "quota", "list").out.splitlines()[1:]
+            self.assertEqual(len(rows), 3)
+            self.assertEqual(len({re.sub("jörg|名前", "karl", row) for row in rows}), 1, rows)
 
     def test_the_running_config_and_a_support_bundle(self):
         settings = self.ask(self.node, "config", "show")["settings"]

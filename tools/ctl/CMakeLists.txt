@@ -18,7 +18,7 @@ chronik_executable(chronikctl
           main.cc maintenance.cc manual.cc membership.cc messages.cc offline_store.cc output.cc placement.cc plugin.cc position.cc profile.cc quota.cc
           recover.cc rejoin_loss.cc support.cc store.cc topic.cc topic_config.cc topic_data.cc upgrade.cc user.cc where.cc
           ${apply_sources} ${task_sources} ${CHRONIK_FEATURE_COMMANDS}
-  LIBS chronik_client chronik_identity chronik_setup chronik_server chronik_stores chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups chronik_entries chronik_security chronik_sdk chronik_version OpenSSL::Crypto PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11
+  LIBS chronik_client chronik_identity chronik_setup chronik_server chronik_stores chronik_protocol chronik_replica chronik_metadata chronik_records chronik_groups chronik_entries chronik_security chronik_sdk chronik_version OpenSSL::Crypto PkgConfig::RDKAFKA CURL::libcurl jsoncpp_lib CLI11::CLI11 unistring
   INSTALL broker)
 target_sources(chronikctl PRIVATE from_kafka.cc node_listing.cc)
 target_sources(chronikctl PRIVATE examples.cc group_report.cc help.cc lag.cc omissions.cc)

@@ -2,6 +2,7 @@
 #include "tools/ctl/output.h"
 
 #include <json/writer.h>
+#include <uniwidth.h>
 
 #include <algorithm>
 #include <iostream>
@@ -31,6 +32,10 @@ std::string Written(const Json::Value& value, const char* indentation) {
   return out;
 }
 
+size_t ColumnsOf(const std::string& printable) {
+  return static_cast<size_t>(u8_width(reinterpret_cast<const uint8_t*>(printable.data()), printable.size(), "UTF-8"));
+}
+
 }  // namespace
 
 void FlushOutput() {
@@ -51,13 +56,13 @@ void Table::Add(std::vector<std::string> row) {
 void Table::Print() const {
   std::vector<size_t> widths(rows_.front().size());
   for (const auto& row : rows_) {
-    for (size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
+    for (size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], ColumnsOf(row[i]));
   }
   for (const auto& row : rows_) {
     std::string line;
     for (size_t i = 0; i < row.size(); ++i) {
       line += row[i];
-      if (i + 1 < row.size()) line.append(widths[i] - row[i].size() + 2, ' ');
+      if (i + 1 < row.size()) line.append(widths[i] - ColumnsOf(row[i]) + 2, ' ');
     }
     std::cout << line << "\n";
   }

@@ -211,8 +211,8 @@ std::pair<std::string, Destination> BootstrapWithDestination(const Globals& glob
   if (!globals.bootstrap.empty()) return {globals.bootstrap, globals.destination};
   if (!NamesABroker(globals) && !globals.client.bootstrap_servers.empty())
     return {globals.client.bootstrap_servers, {}};
-  // A packaged broker may have its listeners from variables or flags, as in a container.
-  if (!NamesABroker(globals) && !BrokersCommandLine(globals).config_files.empty()) {
+  // The broker that the admin commands reach may have its listeners from variables or flags.
+  if (!NamesABroker(globals)) {
     if (const auto listeners = LocalListeners(globals); !listeners.empty())
       return ChooseListener(listeners, globals.client);
   }
