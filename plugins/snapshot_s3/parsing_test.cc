@@ -64,6 +64,7 @@ chr_status Check(std::map<std::string, std::string> changed, std::string* why) {
 TEST(Options, AreRefusedWithTheirName) {
   std::string why;
   EXPECT_EQ(Check({{"prefix", "a/b-"}}, &why), CHR_OK) << why;
+  EXPECT_EQ(Check({{"endpoint", "https://s3.example/"}}, &why), CHR_OK) << why;
   EXPECT_EQ(Check({{"bucket", "shop_archive"}}, &why), CHR_OK) << why;
   EXPECT_EQ(Check({{"bucket", std::string(60, 'a') + ".example.com"}}, &why), CHR_OK) << why;
   const std::pair<const char*, const char*> bad[] = {

@@ -97,7 +97,8 @@ S3Client::S3Client(const Host& host)
       retrier_(host, host.DefineCounter("chronik_snapshot_s3_retries_total", "", "Tries after the first")) {}
 
 void S3Client::Validate(const Host& host) {
-  const std::string_view endpoint = host.GetString("endpoint");
+  std::string_view endpoint = host.GetString("endpoint");
+  if (endpoint.ends_with('/')) endpoint.remove_suffix(1);
   const size_t scheme = endpoint.find("://");
   const bool http = endpoint.starts_with("http://") || endpoint.starts_with("https://");
   if (!http || endpoint.size() == scheme + 3 || endpoint.substr(scheme + 3).find_first_of("/?#@ ") != endpoint.npos) {
