@@ -4,6 +4,7 @@
 #include <format>
 #include <string>
 
+#include "kernel/base/log.h"
 #include "kernel/main/directory_in_use.h"
 
 namespace chronik::main {
@@ -15,10 +16,11 @@ Status CheckMigrated(const std::filesystem::path& data_dir, const Identity& iden
   if (!identity.life.established || identity.life.cluster_version >= kOldestClusterVersion) return {};
   return Error{
       ErrorCode::kConfig,
-      std::format("{} is of cluster version {}, and this release needs {}; nothing was changed. Either run 0.5.0 and "
-                  "`chronikctl cluster upgrade finalize` first, which needs no downtime; or stop all nodes and start "
-                  "them with broker.migrate = true, after which none can go back",
-                  std::filesystem::absolute(data_dir).string(), identity.life.cluster_version, kOldestClusterVersion)};
+      std::format(
+          "{} is of cluster version {}, and this release needs {}; nothing was changed. Either upgrade release by "
+          "release to 0.5.0, with `chronikctl cluster upgrade finalize` each time, which needs no downtime; or stop "
+          "all nodes of earlier releases and start with broker.migrate = true, after which none can go back",
+          std::filesystem::absolute(data_dir).string(), identity.life.cluster_version, kOldestClusterVersion)};
 }
 
 Status MigrateIdentity(const std::filesystem::path& data_dir, bool allowed, Identity& identity) {
@@ -27,6 +29,10 @@ Status MigrateIdentity(const std::filesystem::path& data_dir, bool allowed, Iden
   // The earlier release writes identity.json while it runs, and log_wal locks this file.
   if (DirectoryInUse::IsMarked(data_dir / "log_store/LOCK"))
     return Error{ErrorCode::kOverloaded, "a broker still runs on " + data_dir.string() + "; stop it first"};
+  if (identity.life.established) {
+    CHRONIK_LOG(kWarn) << data_dir.string() << " leaves cluster version " << identity.life.cluster_version
+                       << " for good; the migration goes on even if broker.migrate is removed";
+  }
   identity.life.cluster_version = kOldestClusterVersion;
   return WriteIdentity(data_dir, identity);
 }

@@ -74,8 +74,11 @@ void Bootstrap::OnResponse(NodeId id, const Result<model::JoinResponse>& respons
   peer.asked = false;
   peer.agrees = false;
   if (!response.ok()) {
-    peer.objection = response.error().message;
-    if (response.error().code == ErrorCode::kConfig) output.refused = response.error();
+    const Error& error = response.error();
+    // Only an operator can end this objection; the others pass by themselves.
+    if (std::exchange(peer.objection, error.message) != error.message && error.code == ErrorCode::kUnsupportedVersion)
+      output.warnings.push_back(std::format("node {}: {}", id.value, error.message));
+    if (error.code == ErrorCode::kConfig) output.refused = error;
     return;
   }
   if (response->standing == model::JoinResponse::Standing::kMember) {

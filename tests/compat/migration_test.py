@@ -74,6 +74,7 @@ class Migration(Checks):
                 for node in nodes.nodes.values():  # alone, it has no majority that could raise the metadata
                     node.launch()
                     node.await_event(lambda node=node: stored_version(node) == 5, 60, "identity.json is raised")
+                    node.await_log("goes on even if broker.migrate is removed")
                     node.kill()
                     del node.env[MIGRATE]
                 for node in nodes.nodes.values():

@@ -164,7 +164,7 @@ class WithRelease(Upgrade):
             node.programs, node.env["CHRONIK_CLUSTER_JOIN_TIMEOUT"] = BUILD, "5s"
             node.launch()
             node.process.wait(deadline_for(30))
-            self.assertIn("its cluster version is too old", node.log)
+            self.assertRegex(node.log, r"(?m)^W.* node \d: its cluster version is too old.*0\.5\.0")
             self.assertEqual(admin(cluster.nodes[1], "GET", "/v1/cluster/upgrade")[1]["cluster_version"], 4)
 
     def test_up_and_back_with_large_appends(self):

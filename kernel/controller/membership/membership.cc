@@ -113,8 +113,9 @@ void Membership::Step(const Bootstrap::Input& input) {
 void Membership::Ask(NodeId peer) {
   // An empty node has no broker.migrate to show, so it must not raise the version of a cluster that runs.
   if (guard_.RunsOldVersion(peer)) {
-    const Error why{ErrorCode::kUnsupportedVersion,
-                    "its cluster version is too old; run `chronikctl cluster upgrade finalize` there first"};
+    const Error why{
+        ErrorCode::kUnsupportedVersion,
+        "its cluster version is too old; run this node with 0.5.0 until `chronikctl cluster upgrade finalize`"};
     return context_.executor.Post([this, peer, why] { Step(Bootstrap::Responded{peer, why}); });
   }
   const metadata::RegisterBroker self = identity_.registration();
